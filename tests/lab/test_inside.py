@@ -1,6 +1,7 @@
 """Commands that run in a tree of packages. They do not change the machine, and an error says why they cannot run."""
 
 import subprocess
+import tempfile
 from pathlib import Path
 
 INSIDE = Path(__file__).resolve().parent.parent / "inside"
@@ -16,6 +17,12 @@ def test_files_and_processes_are_gone_when_the_command_ends():
     assert not Path("/usr/mine").exists()
     assert inside("core", "ls", "/usr/mine").returncode != 0
     assert subprocess.run(["pgrep", "-f", "sleep 12345"], capture_output=True).returncode == 1
+
+
+def test_a_shared_folder_may_be_below_tmp():
+    with tempfile.TemporaryDirectory(dir="/tmp") as folder:
+        ran = inside("core", "touch", f"{folder}/seen", before=("env", f"NUGET_PACKAGES={folder}"))
+        assert Path(folder, "seen").exists(), ran
 
 
 def test_the_exit_code_is_the_commands():

@@ -58,8 +58,10 @@ tree=$1 room=$2 here=$3; shift 3
 mount -t tmpfs -o mode=755 tmpfs "$room"
 mkdir "$room/upper" "$room/work" "$room/root"
 mount -t overlay overlay -o "lowerdir=$tree,upperdir=$room/upper,workdir=$room/work" "$room/root"
-# For tests that cannot use a folder like /tmp. The checkout may be below /srv.
+# These come first, because the checkout may be below one of them. /srv is for tests that cannot use a folder like /tmp.
 mount -t tmpfs -o mode=755 tmpfs "$room/root/srv"
+mount -t tmpfs -o mode=755 tmpfs "$room/root/run"
+mount -t tmpfs -o mode=1777 tmpfs "$room/root/tmp"
 while [ "$1" != -- ]; do
     mkdir -p "$room/root$1"
     mount --bind "$1" "$room/root$1"
@@ -74,8 +76,6 @@ cd "$room/root"
 mount -t proc proc proc
 mount --rbind /sys sys
 mount --rbind /dev dev
-mount -t tmpfs -o mode=755 tmpfs run
-mount -t tmpfs -o mode=1777 tmpfs tmp
 mkdir -p host run/lock
 pivot_root . host
 umount --lazy /host
