@@ -64,20 +64,34 @@ def test_a_quick_service_does_not_wait_for_a_slow_one(rollout, quick_and_slow):
     lab.wait_until("the run ended", lambda: rollout.patched(1) and rollout.token() == "free" and not rollout.in_standby(), 240)
 
 
-@pytest.mark.parametrize("writes", [False, True])
-def test_a_standby_by_hand_is_only_delayed_by_a_write(rollout, quick_and_slow, writes):
-    """The cluster also stops our agent then, and that must write nothing. Another write shows how long the delay would be."""
-    lab = rollout.lab
+def standby_by_hand(lab) -> None:
+    """Puts node1 in standby, and waits until the quick resource has moved."""
     began = time.monotonic()
     lab.on(1, ["pcs", "node", "standby", "node1"])
-    if writes:
-        stopping = ".//resource[@id='slow'][@role='Stopping']"
-        lab.wait_until("the slow resource is stopping", lambda: lab.crm_mon().find(stopping) is not None, interval=0.1)
-        # A value that the attribute has already would not be written.
-        lab.on(2, ["attrd_updater", "-n", "noise", "-U", str(began)])
     lab.wait_until("the quick resource runs on node2", lambda: where(lab, "quick") == ["node2"], 90, interval=0.2)
     print(f"The quick resource was back after {time.monotonic() - began:.1f} s.")
-    assert (where(lab, "slow") == ["node1"]) != writes
+
+
+def test_the_stop_of_our_agent_does_not_delay_a_standby_by_hand(rollout, quick_and_slow):
+    standby_by_hand(rollout.lab)
+    assert where(rollout.lab, "slow") == ["node1"]
+
+
+@pytest.fixture
+def writer(rollout, quick_and_slow):
+    """A resource on node1 that changes a node attribute when it stops. The quick resource stops only after that."""
+    lab = rollout.lab
+    lab.on(1, "pcs resource create writer ocf:pacemaker:attribute && pcs constraint location writer prefers node1 && "
+              "pcs constraint order quick then writer", timeout=120)
+    lab.wait_until("it runs on node1", lambda: lab.idle() and where(lab, "writer") == ["node1"], 90)
+    yield
+    lab.on(1, ["pcs", "resource", "delete", "writer"], timeout=120)
+
+
+def test_a_write_to_the_cib_makes_a_quick_service_wait_for_a_slow_one(rollout, writer):
+    """This shows that the two tests above would notice such a write."""
+    standby_by_hand(rollout.lab)
+    assert where(rollout.lab, "slow") != ["node1"]
 
 
 @pytest.fixture
