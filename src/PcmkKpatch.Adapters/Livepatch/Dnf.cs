@@ -23,8 +23,8 @@ internal static class Dnf
     private static readonly TimeSpan s_queryDeadline = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_changeDeadline = TimeSpan.FromMinutes(10);
 
-    // A self-check has five minutes, and must also publish its other results if dnf hangs.
-    private static readonly TimeSpan s_kernelsDeadline = TimeSpan.FromSeconds(30);
+    // A self-check asks the cache four times. It has five minutes, and must also publish its results if dnf hangs.
+    private static readonly TimeSpan s_cacheDeadline = TimeSpan.FromSeconds(45);
 
     // Without the package's scriptlets, because they would load and persist the patch at once. Without repositories, so
     // that nothing else can be installed, nothing is downloaded, and a repository that does not answer does not matter.
@@ -50,7 +50,7 @@ internal static class Dnf
     /// <summary>The newest kernel according to the metadata that dnf has. Downloads nothing.</summary>
     public static IReadOnlyList<string> CachedKernels() =>
     [
-        .. Query("kernel-core", s_kernelsDeadline, WithExcluded, FromCache)
+        .. Query("kernel-core", WithExcluded, FromCache)
             .Select(kernel => $"{kernel.Version}-{kernel.Release}.{kernel.Arch}"),
     ];
 
@@ -63,17 +63,14 @@ internal static class Dnf
 
     private static string PatchesFor(string release) => $"kpatch-patch = {release}";
 
-    private static IReadOnlyList<PackageId> Query(string capability, params string[] options) =>
-        Query(capability, s_queryDeadline, options);
-
-    private static IReadOnlyList<PackageId> Query(string capability, TimeSpan deadline, params string[] options)
+    private static IReadOnlyList<PackageId> Query(string capability, params string[] options)
     {
         string[] arguments =
         [
             "repoquery", .. options, ExitOnLock, "--latest-limit=1", "--whatprovides", capability,
             "--qf", PackageId.Format,
         ];
-        var answer = Tool.TryRun("dnf", arguments, deadline);
+        var answer = Tool.TryRun("dnf", arguments, options.Contains(FromCache) ? s_cacheDeadline : s_queryDeadline);
         if (answer.ExitCode != 0)
             throw Failed(arguments, answer);
         var offers = PackageId.ParseAll(answer.Output);

@@ -220,11 +220,11 @@ internal sealed class PackageTroubleTests
 
     // The self-check asks this before it publishes anything.
     [Test]
-    public void newer_kernels_are_not_waited_for_if_dnf_hangs() => PackageNode.Run([], [Ten], _ =>
+    public void the_cache_is_not_waited_for_if_dnf_hangs() => PackageNode.Run([], [Ten], _ =>
     {
         PackageNode.Tool("dnf", "exec sleep 300");
-        var failure = Assert.Throws<ToolFailedException>(() => Dnf.CachedKernels())!;
-        Assert.That(failure.Reason, Is.EqualTo("no answer in 30 s"));
+        var failure = Assert.Throws<ToolFailedException>(() => Dnf.CachedOffers(Rpms.Kernel))!;
+        Assert.That(failure.Reason, Is.EqualTo("no answer in 45 s"));
     });
 
     [Test]
