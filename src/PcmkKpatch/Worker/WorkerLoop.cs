@@ -148,6 +148,9 @@ internal sealed class WorkerLoop
             var isByHand = _ports.Host.IsDebugStart;
             var step = Tick();
             _failures = 0;
+            // You typed debug-start during this step. It would fail with a reason that may not apply to it.
+            if (step is { ActionRequired: true, Run.Phase: Phase.Acquire } && ReadLastStart() != _lastStart)
+                return TimeSpan.Zero;
             if (isByHand && step.EndsDebugStart)
             {
                 WorkerUnit.NoteStartedBy(WorkerUnit.ByTheCluster);

@@ -213,6 +213,27 @@ internal sealed class NoticeTests : IDisposable
         Assert.That(File.ReadAllText(_box.Runtime("started-by")), Is.EqualTo("the agent"));
     }
 
+    [Test]
+    public void a_debug_start_is_not_answered_by_a_step_that_began_before_it()
+    {
+        _box.Lay(_box.Runtime("parameters"), "patch=/no/such/patch.ko\n");
+        _box.Lay(_box.Runtime("started-by"), "the agent");
+        // The debug-start comes when the run is in the journal, so during the step that is refused.
+        _box.Tool("cibadmin", $"""
+            cd /run/pcmk-kpatch
+            if [ -e /var/lib/pcmk-kpatch/run.journal ] && mkdir typed 2>/dev/null; then
+                printf 'anna, with debug-start' >started-by
+            elif [ -e action-required ] && grep -q anna started-by; then
+                touch too-early
+            fi
+            exec {_box.RealTool("cibadmin")} "$@"
+            """);
+
+        _box.RunWorkerUntil("[ -e /run/pcmk-kpatch/typed ] && grep -q 'the agent' /run/pcmk-kpatch/started-by");
+
+        Assert.That(File.Exists(_box.Runtime("too-early")), Is.False);
+    }
+
     // While the window is closed, the worker takes a step only every 30 seconds.
     [Test]
     public void a_worker_that_waits_for_its_window_answers_a_debug_start_at_once()

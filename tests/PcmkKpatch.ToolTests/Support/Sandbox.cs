@@ -174,6 +174,9 @@ internal sealed class Sandbox : IDisposable
                 .Order(StringComparer.Ordinal),
         ];
 
+    /// <summary>The path of a real tool, for the script that takes its place.</summary>
+    public string RealTool(string name) => _folder.At($"real/{name}");
+
     /// <summary>Puts a script into the place of a tool.</summary>
     public void Tool(string name, string script)
     {
