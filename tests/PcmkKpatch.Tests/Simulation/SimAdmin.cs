@@ -160,8 +160,8 @@ internal sealed class SimAdmin(World world)
         world.Policy = policy;
         foreach (var node in world.Nodes.Where(n => n.PoweredOn && n.Running.ContainsKey(SimResources.Agent)))
         {
-            node.AgentStopped();
-            node.AgentStarted();
+            node.Agent.Stop();
+            node.Agent.Start();
         }
     }
 

@@ -316,13 +316,13 @@ internal sealed class SimMembership(World world, SimCluster cluster)
         node.Joined = true;
         node.CibBeforeJoin = null;
         Notice(partition);
-        node.AgentProbed();
+        node.Agent.Probe();
     });
 
     private static void StopResources(SimNode node)
     {
         node.Running.Clear();
-        node.AgentStopped();
+        node.Agent.Stop();
     }
 
     private void Leave(SimNode node, Partition partition)

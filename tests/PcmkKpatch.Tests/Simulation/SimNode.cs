@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Tests.Simulation;
 
 /// <summary>
-/// One machine: its power, disk and kernel, its place in the cluster, and the worker and agent on it.
+/// One machine: its power, disk and kernel, and its place in the cluster.
 /// </summary>
 internal sealed class SimNode
 {
@@ -10,8 +10,6 @@ internal sealed class SimNode
 
     private readonly World _world;
     private int _powerCut;
-    private int _agentLife;
-    private TimeSpan _selfCheckDue;
 
     public SimNode(World world, string name)
     {
@@ -19,6 +17,7 @@ internal sealed class SimNode
         Name = name;
         Kernel = new SimKernel(world, this);
         Worker = new SimWorker(world, this);
+        Agent = new SimAgent(world, this);
     }
 
     public string Name { get; }
@@ -93,6 +92,8 @@ internal sealed class SimNode
 
     public SimWorker Worker { get; }
 
+    public SimAgent Agent { get; }
+
     // What is in /run. It is gone after a reboot.
     public Policy? Wanted { get; set; }
 
@@ -148,9 +149,6 @@ internal sealed class SimNode
     /// <summary>Its value before the cluster was restarted. The agent forgets it when it is probed.</summary>
     public string? PatchesBeforeRestart { get; set; }
 
-    /// <summary>A planted mistake: the agent takes a probe for a monitor.</summary>
-    public bool MissesProbes { get; set; }
-
     /// <summary>The node attribute with the result of the last rehearsal.</summary>
     public string? RehearsedAttribute { get; set; }
 
@@ -178,7 +176,6 @@ internal sealed class SimNode
         PoweredOn = false;
         _powerCut++;
         BootLater(Timing.ManualReset); // Unless it is fenced before.
-        _agentLife++;
         Worker.Die();
         Wanted = null;
         Published = null;
@@ -279,42 +276,6 @@ internal sealed class SimNode
         });
     }
 
-    /// <summary>The cluster started our agent here.</summary>
-    public void AgentStarted()
-    {
-        _agentLife++;
-        Wanted = _world.Policy;
-        // The cluster may have been restarted, and lost the attributes. The worker publishes them again.
-        Published = null;
-        _selfCheckDue = _world.Now;
-        // Once at each start, even if no patch is due, to clean up after an earlier run.
-        Worker.Start();
-        Monitor(_agentLife);
-    }
-
-    /// <summary>The cluster stopped our agent here, for example because of a standby.</summary>
-    public void AgentStopped()
-    {
-        _agentLife++;
-        Wanted = null;
-        StartWorkerInOurStandby();
-    }
-
-    /// <summary>The cluster probes the agent, as it does after a node has joined.</summary>
-    public void AgentProbed()
-    {
-        PatchesBeforeRestart = MissesProbes ? PatchesBeforeRestart : null;
-        _world.Cluster.UpdateQuarantines(this);
-        StartWorkerInOurStandby();
-    }
-
-    // An old CIB, or a partition, restored our standby. It keeps the agent stopped.
-    private void StartWorkerInOurStandby()
-    {
-        if (!Worker.Runs && CibSeenOnDisk?.StandbyOf(Name).IsOurs == true)
-            Worker.Start();
-    }
-
     /// <summary>The patch on this node's disk for the running kernel. Null if there is none.</summary>
     public PatchModule? PatchOnDisk => Kernel.Running == SimKernel.Release ? Disk.Installed : Disk.InstalledForNewer;
 
@@ -364,37 +325,4 @@ internal sealed class SimNode
             Kernel.LoadAtBoot(module);
         }
     }
-
-    private void Monitor(int life)
-    {
-        if (life != _agentLife || !PoweredOn)
-            return;
-        Wanted = _world.Policy;
-        PublishUnlessWorking();
-        var isInterrupted = Disk.Journal is not null || Disk.Damaged || IsTokenLeftBehind()
-            || Disk.Probation is { EndsAt: null };
-        if (IsAnythingDue() || isInterrupted || IsRehearsalRequested())
-            Worker.Start();
-        if (_selfCheckDue <= _world.Now)
-        {
-            _selfCheckDue = _world.Now + Timing.SelfCheck;
-            After(Timing.Tick, Worker.CheckNode);
-        }
-
-        After(Timing.Monitor, () => Monitor(life));
-    }
-
-    private void PublishUnlessWorking()
-    {
-        if (Worker.Runs)
-            return;
-        _world.Cluster.UpdateQuarantines(this);
-        _world.Cluster.PublishIfIdle(this, (IsAnythingDue() ? NodeState.Due : NodeState.Idle).ToString());
-    }
-
-    private bool IsTokenLeftBehind() => CibSeenOnDisk?.ParsedToken.IsHeldOn(Name) == true;
-
-    private bool IsRehearsalRequested() =>
-        CibSeenOnDisk?.ParsedRequest is { } request
-        && RehearsalNotes.IsWanted(request, Name, Disk.Rehearsed, _world.MomentOn(this).Wall);
 }

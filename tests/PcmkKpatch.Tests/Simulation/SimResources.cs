@@ -129,9 +129,9 @@ internal sealed class SimResources(World world)
         if (resource.Id != Agent)
             return;
         if (role is null)
-            node.AgentStopped();
+            node.Agent.Stop();
         else
-            node.AgentStarted();
+            node.Agent.Start();
     }
 
     private bool CanMigrate(Partition partition, SimResource resource) =>

@@ -24,11 +24,11 @@ public sealed class AdministratorTests
     public void a_restarted_agent_starts_the_next_run_without_a_delay()
     {
         var story = Story.PatchingA();
-        story.AtPhase(story.A, Phase.Gate, _ => story.A.AgentStopped());
+        story.AtPhase(story.A, Phase.Gate, _ => story.A.Agent.Stop());
         story.Until(() => story.A.Disk.Last is { Verdict: Verdict.AgentStopped }, "the run at the gate gives up");
         var began = story.World.Now;
 
-        story.A.AgentStarted();
+        story.A.Agent.Start();
         story.Until(() => !story.A.PatchIsDue(), "it is patched");
 
         Assert.That(story.World.Now - began, Is.LessThan(story.World.Options.Policy.RetryDelay));

@@ -65,7 +65,7 @@ public sealed partial class PlantedMistakeTests
         nameof(Ending),
         (_, ports, node) =>
         {
-            node.MissesProbes = true;
+            node.Agent.MissesProbes = true;
             return ports;
         },
         story =>

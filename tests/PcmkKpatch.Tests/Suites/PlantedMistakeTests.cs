@@ -19,7 +19,7 @@ public sealed partial class PlantedMistakeTests
         story =>
         {
             story.Until(() => story.A.StateAttribute is not null, "the others know that it is next");
-            story.A.AgentStopped();
+            story.A.Agent.Stop();
             story.A.Worker.Die();
         });
 

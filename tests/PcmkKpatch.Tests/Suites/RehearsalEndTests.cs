@@ -128,6 +128,8 @@ public sealed class RehearsalEndTests
         story.UntilEnded();
         story.World.Admin.CancelRehearsal();
         story.World.Admin.Rehearse();
+        // No monitor starts it in maintenance mode.
+        story.A.Worker.Start();
         story.World.Admin.MaintenanceOn(null);
         story.UntilReported(story.A, "cluster.maintenance");
 
@@ -239,11 +241,11 @@ public sealed class RehearsalEndTests
     public void a_node_whose_agent_was_stopped_at_the_gate_takes_part_when_it_is_started()
     {
         var story = RequestedOnA();
-        story.AtPhase(story.A, Phase.Gate, _ => story.A.AgentStopped());
+        story.AtPhase(story.A, Phase.Gate, _ => story.A.Agent.Stop());
         story.Until(() => story.World.Laws.Marks.ContainsKey("verdict AgentStopped"), "it releases the token");
         Assert.That(story.A.Disk.Rehearsed, Is.Empty);
 
-        story.A.AgentStarted();
+        story.A.Agent.Start();
         story.UntilEnded();
 
         Assert.That(Ended(story.A).Verdict, Is.EqualTo(Verdict.Rehearsed));
