@@ -185,10 +185,11 @@ internal static class NodePublisher
             [AttributeNames.Reboot] = facts?.Reboot ?? "",
             [AttributeNames.Since] = ages?.Text ?? "",
             [AttributeNames.Product] = ThisProgram.Version,
-            [AttributeNames.State] = state.ToAttribute(),
         };
         if (rehearsed is not null)
             values[AttributeNames.Rehearsal] = rehearsed;
+        // This comes last, because the next node begins when it sees it.
+        values[AttributeNames.State] = state.ToAttribute();
         return NodeAttributes.Publish(values, onlyIfIdle);
     }
 }

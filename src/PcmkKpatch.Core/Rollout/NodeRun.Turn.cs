@@ -96,13 +96,20 @@ public sealed partial class NodeRun
         return run.Rehearsal is null ? waiting : waiting.Intersect(open);
     }
 
-    // The other nodes that say that nothing is due, but lack this patch or have not taken part in this rehearsal. One
-    // whose run has just ended is not among them: it publishes its patch a moment later than its result.
+    // The other nodes that say that nothing is due, but lack this patch or have not taken part in this rehearsal.
     private static IEnumerable<string> FindUnaware(PatchModule? patch, ClusterView view, IReadOnlyList<string> open) =>
-        FindOthers(view)
-            .Where(node => SaysNothingOfPatch(NodeState.Parse(node.State)))
-            .Where(node => open.Contains(node.Name) || patch?.IsMissingOn(node) == true)
-            .Select(node => node.Name);
+        FindOthers(view).Where(node => IsUnaware(node, patch, open)).Select(node => node.Name);
+
+    private static bool IsUnaware(NodeView node, PatchModule? patch, IReadOnlyList<string> open)
+    {
+        var state = NodeState.Parse(node.State);
+        var lacksPatch = patch?.IsMissingOn(node) == true;
+        // The result of a run stays until a monitor finds the cluster idle. A node publishes that it has taken part in
+        // a rehearsal a moment later than that result.
+        if (EnumText.Parse<Verdict>(state.Word)?.IsSuccessOrRehearsed() == true)
+            return lacksPatch;
+        return SaysNothingOfPatch(state) && (lacksPatch || open.Contains(node.Name));
+    }
 
     // While no window is open, a node rather says what prevents its reboot.
     private static bool SaysNothingOfPatch(NodeState state) => state == NodeState.Idle

@@ -48,6 +48,13 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     }
 
     /// <summary>
+    /// The node may publish all its attributes, and not only its state, because its run moves no resources. At the
+    /// release, the next node waits for the new state. What was published after that could delay its drain.
+    /// </summary>
+    public bool MayPublishAll => After is null || Run is null or { Phase: Phase.Acquire or Phase.Soak }
+        or { Phase: Phase.Release, TokenRelease: TokenRelease.Begun };
+
+    /// <summary>
     /// How the run is progressing. Null if no run is in progress. This goes into a private attribute, which does not
     /// disturb the DC.
     /// </summary>

@@ -285,11 +285,9 @@ internal sealed class WorkerLoop
         var isInRun = step.Run is { Phase: not Phase.Acquire };
         if (step.State is not { } state || (!isInRun && _ports.Host.ReadPolicy() is null))
             return;
-        // In the soak, nothing moves.
-        var isBusy = isInRun && step is { After: not null, Run.Phase: not Phase.Soak };
         try
         {
-            if (!isBusy && !PublishAllIfIdle(state))
+            if (step.MayPublishAll && !PublishAllIfIdle(state))
                 _unpublished = step;
         }
         finally

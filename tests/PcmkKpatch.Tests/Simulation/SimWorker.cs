@@ -184,8 +184,7 @@ internal sealed class SimWorker(World world, SimNode node)
             world.Cluster.UpdateQuarantines(node);
         if (step.State?.ToAttribute() is not { } state || (!isInRun && node.Wanted is null))
             return true;
-        var isPublished = (isInRun && step is { After: not null, Run.Phase: not Phase.Soak })
-            || world.Cluster.PublishIfIdle(node, state);
+        var isPublished = !step.MayPublishAll || world.Cluster.PublishIfIdle(node, state);
         if (isInRun)
             world.Cluster.PublishState(node, state);
         return isPublished;

@@ -254,20 +254,6 @@ public sealed class AdmissionTests
         Assert.That(story.A.PatchIsDue(), Is.True);
     }
 
-    // A node publishes its result right after it has released the token, and its patch when the cluster is idle.
-    [Test]
-    public void the_next_node_begins_before_the_last_one_has_published_its_patch()
-    {
-        var story = new Story(With(p => p with { Order = "nodea" }) with { Nodes = 2 });
-        bool IsFirstLook(PortCall call) => call.Node == story.B && call.Port == "Cluster.ReadNodes"
-            && story.A.StateAttribute == "patched";
-        story.When(IsFirstLook, _ => story.A.PatchAttribute = "none").UntilAllPatched().UntilEnded();
-
-        var waited = story.B.Disk.Last!.TokenTaken - story.A.Disk.Last!.Ended;
-
-        Assert.That(waited, Is.LessThan(TimeSpan.FromSeconds(2)));
-    }
-
     // They notice that one after the other.
     [TestCase(false, "(cluster.maintenance)")]
     [TestCase(true, "(schedule.hold-all)")]

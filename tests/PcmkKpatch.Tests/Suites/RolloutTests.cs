@@ -33,6 +33,38 @@ public sealed class RolloutTests
         Assert.That(token, Is.EqualTo(Token.FreeFor(story.B.Name)));
     }
 
+    // It says so until a monitor finds the cluster idle.
+    [TestCase(Verdict.Patched)]
+    [TestCase(Verdict.Rehearsed)]
+    public void a_node_that_still_shows_the_result_of_its_last_run_keeps_its_turn(Verdict verdict)
+    {
+        var story = new Story(Timing.Policy with { Order = "nodeb" });
+        var patch = story.A.Disk.Installed;
+        story.World.Nodes.ForEach(node => node.Disk.Installed = null);
+        story.Until(() => story.World.Nodes.TrueForAll(node => node.StateAttribute == "idle"), "all are idle");
+
+        story.B.StateAttribute = verdict.Word();
+        story.World.Nodes.ForEach(node => node.Disk.Installed = patch);
+        story.A.Worker.Start();
+        story.Until(() => story.Token.State == TokenState.Held, "a node begins");
+
+        Assert.That(story.Token.Node, Is.EqualTo(story.B.Name));
+    }
+
+    // The next node begins when it sees the result. What is published later could delay the services of its drain.
+    [Test]
+    public void a_node_publishes_its_patch_before_the_next_one_takes_the_token()
+    {
+        // A soak would publish it earlier.
+        var story = new Story(Timing.Policy with { Soak = TimeSpan.Zero });
+        string? published = null;
+        story.When(call => call.Node == story.B && call.Port == "Token.Swap", _ => published = story.A.PatchAttribute);
+
+        story.UntilAllPatched();
+
+        Assert.That(published, Is.EqualTo(story.A.Disk.Installed!.Name));
+    }
+
     // Before that, each node only says what prevents its reboot.
     [TestCase(true, "Sun 02:02-04:00", "(reboot.cluster-disabled)")]
     [TestCase(false, "Sun 02:02-02:32", "(schedule.too-short)")]
