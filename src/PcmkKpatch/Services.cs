@@ -33,7 +33,7 @@ internal sealed class Services
         var cluster = new PacemakerCluster(() => Host.Node) { RestoresAttributes = true };
         // Each step replaces this forecast by its own.
         var ports = Ports(cluster, new PacemakerForecast(), kernel, packages);
-        return new WorkerLoop(ports, _probation, log).Execute();
+        return new WorkerLoop(ports, cluster.BeginForecast, _probation, log).Execute();
     }
 
     /// <summary>

@@ -35,6 +35,9 @@ internal sealed class CibDocument
 
     public IReadOnlyList<NodeState> States => _states;
 
+    /// <summary>False if no node has the attribute of a fail count.</summary>
+    public bool MayHaveFailCounts => Text.Span.IndexOf("name=\"fail-count-"u8) >= 0;
+
     /// <summary>The CIB with all histories.</summary>
     public TextReader OpenText() => new StreamReader(new MemoryStream(Text.ToArray(), writable: false), Encoding.UTF8);
 

@@ -301,7 +301,10 @@ internal sealed record CrmMon
     };
 }
 
-/// <summary>The failures that the cluster counts. crm_mon prints them as XML only if asked for them alone.</summary>
+/// <summary>
+/// The failures that the cluster counts. The usual output of crm_mon lacks those of a resource that was only probed on
+/// its node: node_history_list() in lib/pengine/pe_output.c.
+/// </summary>
 internal static class FailCounts
 {
     private const string Name = "crm_mon";

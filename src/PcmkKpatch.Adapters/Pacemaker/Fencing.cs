@@ -20,12 +20,14 @@ internal static class Fencing
     /// <param name="node">The node that may have to be fenced.</param>
     /// <param name="mon">Reads crm_mon.</param>
     /// <param name="registered">Reads the devices that this node's fencer has.</param>
+    /// <param name="able">Reads those of them that can fence the node.</param>
     /// <param name="cib">Reads the CIB.</param>
     /// <param name="drain">Predicts a drain of the node.</param>
     public static FencingView Read(
         string node,
         Func<CrmMon> mon,
         Func<IReadOnlyList<string>> registered,
+        Func<IReadOnlyList<string>> able,
         Func<Cib> cib,
         Func<Forecast> drain)
     {
@@ -44,9 +46,7 @@ internal static class Fencing
             }
         }
 
-        // stonith_admin is small, also in a large cluster, so it runs beside crm_mon.
-        var able = BackgroundQuery.Start(() => StonithAdmin.Able(node));
-        var view = Combine(node, Try(mon), Try(registered), Try(() => able.Await()), Try(cib), drain);
+        var view = Combine(node, Try(mon), Try(registered), Try(able), Try(cib), drain);
         return view with { Unknown = unknown };
     }
 

@@ -23,6 +23,7 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
 
     private string? _dc;
     private long? _restored;
+    private CrmMon? _newest;
 
     /// <summary>
     /// Whether a read also restores lost attributes. The worker needs that: without its promotion score, a replica
@@ -55,7 +56,7 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
     {
         var hasQuorum = BackgroundQuery.Start(CrmNode.HasQuorum);
         var wasIdle = asksDc && (_dc is null || IsIdle(_dc));
-        var mon = (ask ?? CrmMon.Ask)();
+        var mon = _newest = (ask ?? CrmMon.Ask)();
         var isSameDc = _dc is null || _dc == mon.Dc;
         _dc = mon.Dc;
         var isIdle = wasIdle && isSameDc && _dc is not null && IsIdle(_dc);
@@ -65,6 +66,13 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
             && (asksDc ? isIdle : _dc is not null && IsIdle(_dc)))
             Restore();
         return view;
+    }
+
+    /// <summary>The forecast for the next step of a run. It shares crm_mon's answer with that step.</summary>
+    public PacemakerForecast BeginForecast()
+    {
+        _newest = null;
+        return new PacemakerForecast(() => _newest ?? CrmMon.Ask());
     }
 
     private bool IsRestoreDue =>
@@ -182,17 +190,22 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
 /// </summary>
 internal sealed class PacemakerForecast : IImpactForecast, IDisposable
 {
-    private readonly Lazy<CrmMon> _mon = new(CrmMon.Ask);
+    private readonly Lazy<CrmMon> _mon;
     private readonly Lazy<CibDocument> _document = new(CibAdmin.Query);
     private readonly Lazy<Cib> _cib;
     private readonly Lazy<IReadOnlyList<string>> _registered = new(StonithAdmin.Registered);
     private readonly Lazy<VotesView> _votes = new(Pacemaker.Votes.Read);
-    private readonly Lazy<IReadOnlyList<FailCount>> _failCounts = new(Pacemaker.FailCounts.Ask);
+    private readonly Lazy<IReadOnlyList<FailCount>> _failCounts;
+    private readonly Dictionary<string, Task<IReadOnlyList<string>>> _able = new(StringComparer.Ordinal);
     private readonly Lazy<Simulation> _simulation;
 
-    public PacemakerForecast()
+    /// <param name="ask">Returns the output of crm_mon. By default, crm_mon runs.</param>
+    public PacemakerForecast(Func<CrmMon>? ask = null)
     {
+        _mon = new(ask ?? CrmMon.Ask);
         _cib = new(() => Cib.Parse(_document.Value.WithoutHistories()));
+        // Usually nothing has failed. In a large cluster, crm_mon needs seconds to say that.
+        _failCounts = new(() => _document.Value.MayHaveFailCounts ? Pacemaker.FailCounts.Ask() : []);
         _simulation = new(() => new Simulation(() => _document.Value));
     }
 
@@ -202,14 +215,28 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
 
     public FencingView Fencing(string node)
     {
-        // The checks need the votes next. Both tools are small, also in a large cluster, so they run beside crm_mon.
-        _ = BackgroundQuery.Start(() => _registered.Value);
-        _ = BackgroundQuery.Start(() => _votes.Value);
-        return Pacemaker.Fencing.Read(node, Mon, () => _registered.Value, () => _cib.Value, () => Drain(node));
+        var able = StartSmallTools(node);
+        return Pacemaker.Fencing.Read(
+            node, Mon, () => _registered.Value, able.Await, () => _cib.Value, () => Drain(node));
     }
 
-    // If /run has no room for a simulation, the forecast itself reports that.
-    public void Prepare(string node) => _ = Attempt.Run(() => _simulation.Value.Prepare(node));
+    public void Prepare(string node)
+    {
+        // If /run has no room for a simulation, the forecast itself reports that.
+        _ = Attempt.Run(() => _simulation.Value.Prepare(node));
+        _ = StartSmallTools(node);
+    }
+
+    // These are small, also in a large cluster, so they run beside crm_mon. The checks need the votes next.
+    // Returns the devices that can fence the node.
+    private Task<IReadOnlyList<string>> StartSmallTools(string node)
+    {
+        if (_able.TryGetValue(node, out var started))
+            return started;
+        _ = BackgroundQuery.Start(() => _registered.Value);
+        _ = BackgroundQuery.Start(() => _votes.Value);
+        return _able[node] = BackgroundQuery.Start(() => StonithAdmin.Able(node));
+    }
 
     public VotesView Votes() => _votes.Value;
 

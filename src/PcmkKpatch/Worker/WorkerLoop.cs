@@ -20,6 +20,7 @@ internal sealed class WorkerLoop
     private static readonly TimeSpan s_shortestVisible = TimeSpan.FromMilliseconds(250);
 
     private readonly NodePorts _ports;
+    private readonly Func<PacemakerForecast> _beginForecast;
     private readonly ILogger _log;
     private readonly WorkerReporter _reporter;
     private DateTime _lastStart;
@@ -27,10 +28,12 @@ internal sealed class WorkerLoop
     private StepResult? _unpublished;
     private bool _historyPublished;
     private string? _publishedProgress;
+    private Task<string?>? _earlierProgress;
 
-    public WorkerLoop(NodePorts ports, ProbationStore probation, ILogger log)
+    public WorkerLoop(NodePorts ports, Func<PacemakerForecast> beginForecast, ProbationStore probation, ILogger log)
     {
         _ports = ports;
+        _beginForecast = beginForecast;
         _log = log;
         _reporter = new WorkerReporter(ports.Host, probation, log);
     }
@@ -185,7 +188,7 @@ internal sealed class WorkerLoop
     // All checks of a step share one forecast. The next step sees the cluster as it is then.
     private StepResult Tick()
     {
-        using var forecast = new PacemakerForecast();
+        using var forecast = _beginForecast();
         return new RolloutWorker(_ports with { Forecast = forecast }, ThisHost.Now).Tick();
     }
 

@@ -44,21 +44,21 @@ internal sealed class MoveConstraintTests
     [Test]
     public void failures_are_compared_with_the_migration_threshold()
     {
-        Assert.That(FailCounts.Ask(), Is.Empty);
+        Assert.That(new PacemakerForecast().FailCounts(), Is.Empty);
         Fails("n2", "web", "3");
         Fails("n3", "lock", "INFINITY");
         Assert.That(
-            FailCounts.Ask(),
+            new PacemakerForecast().FailCounts(),
             Is.EquivalentTo((FailCount[])[new("web", "n2", 3, 1_000_000), new("lock", "n3", 1_000_000, 1_000_000)]));
         Assert.That(
-            FailCounts.Ask().Select(f => (f.Resource, f.IsThresholdReached)),
+            new PacemakerForecast().FailCounts().Select(f => (f.Resource, f.IsThresholdReached)),
             Is.EquivalentTo(((string, bool)[])[("web", false), ("lock", true)]));
 
         _cib.Add(
             "configuration/rsc_defaults/meta_attributes",
             "<nvpair id=\"d-t\" name=\"migration-threshold\" value=\"3\"/>");
         Assert.That(
-            FailCounts.Ask().Select(f => (f.Resource, f.IsThresholdReached)),
+            new PacemakerForecast().FailCounts().Select(f => (f.Resource, f.IsThresholdReached)),
             Is.EquivalentTo(((string, bool)[])[("web", true), ("lock", true)]));
         // The scheduler does the same.
         MountNamespace.Run(() =>

@@ -84,7 +84,7 @@ internal sealed partial class PlanTests
         // token, holds, rehearsal, all of it.
         Assert.That(asked, Is.EquivalentTo(new Dictionary<string, int>
         {
-            ["crm_mon"] = 2,
+            ["crm_mon"] = 1,
             // 7 for the nodes alone, 2 to choose the first one, and 8 for a rollout over the two nodes on which a patch
             // is due.
             ["crm_simulate"] = 17,
