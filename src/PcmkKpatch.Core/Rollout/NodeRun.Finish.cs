@@ -79,9 +79,10 @@ public sealed partial class NodeRun
         var deleted = replaced.Count > 0 ? $"; deleting what it replaces: {string.Join(", ", replaced)}" : "";
         if (ChangeBootStore(module, boot, replaced) is not { } failure)
             return StepResult.Wait(run, TimeSpan.Zero, $"preparing to load {module.Name} at boot{deleted}");
+        var notYet = $"{module.Name} cannot be prepared for the next boot yet: {failure}{deleted}";
         return IsOverdue(run)
             ? Fail(run, Verdict.NotPersisted, $"{module.Name} is in force, but will not be after a reboot: {failure}")
-            : StepResult.Wait(run, s_idlePoll, $"{module.Name} cannot be prepared for the next boot yet: {failure}");
+            : StepResult.Wait(run, s_idlePoll, notYet);
     }
 
     // Older versions of this patch, and patches that were in force until it was loaded.
@@ -96,13 +97,16 @@ public sealed partial class NodeRun
     // The name of the module in the kernel, which replaces - by _.
     private static string NameOf(string path) => Path.GetFileNameWithoutExtension(path).Replace('-', '_');
 
+    // Ends at the first change that fails, and returns why. The next step reads again what is left to do.
     private string? ChangeBootStore(PatchModule module, BootView boot, List<string> replaced)
     {
-        if (!boot.HasModule && !boot.Staged)
-            return ports.Boot.Stage(module);
-        if (replaced.Count > 0)
-            return ports.Boot.Remove(replaced[0]);
-        return boot.HasModule ? ports.Boot.Enable() : ports.Boot.Commit(module);
+        if (boot is { HasModule: false, Staged: false } && ports.Boot.Stage(module) is { } notStaged)
+            return notStaged;
+        if (replaced.Select(ports.Boot.Remove).FirstOrDefault(failure => failure is not null) is { } notRemoved)
+            return notRemoved;
+        if (!boot.HasModule && ports.Boot.Commit(module) is { } notRenamed)
+            return notRenamed;
+        return boot.ServiceEnabled ? null : ports.Boot.Enable();
     }
 
     // The end of every run, successful or not: the token becomes free, or the rollout is halted.

@@ -23,13 +23,11 @@ public sealed class PersistTests
         var story = Story.PatchingA();
         story.A.Disk.Boot.Modules.AddRange([SimDisk.Patch(2), SimDisk.Patch(9)]);
         story.A.Disk.Installed = SimDisk.Patch(10);
-        var message = "";
-        story.When(call => call.Port == "Boot.Remove", _ => message = story.A.Worker.LastMessage);
 
         story.UntilEnded();
 
         Assert.That(story.A.Disk.Boot.Modules, Is.EqualTo(new[] { story.A.Disk.Installed }));
-        Assert.That(message, Does.EndWith($": {SimDisk.Patch(2).Path}, {SimDisk.Patch(9).Path}"));
+        Assert.That(story.A.Worker.Messages, Has.Some.EndsWith($": {SimDisk.Patch(2).Path}, {SimDisk.Patch(9).Path}"));
     }
 
     [Test]
