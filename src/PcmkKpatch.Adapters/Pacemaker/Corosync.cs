@@ -163,7 +163,8 @@ internal static partial class Versions
     /// <summary>Both versions, such as "pacemaker 2.1.5 corosync 3.1.7". Null if one is unknown.</summary>
     public static string? Installed()
     {
-        var (pacemaker, corosync) = (VersionOf("crm_mon", "--version"), VersionOf("corosync", "-v"));
+        var ofCorosync = BackgroundQuery.Start(() => VersionOf("corosync", "-v"));
+        var (pacemaker, corosync) = (VersionOf("crm_mon", "--version"), ofCorosync.Await());
         return pacemaker is null || corosync is null ? null : $"pacemaker {pacemaker} corosync {corosync}";
     }
 

@@ -325,6 +325,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private static readonly TimeSpan s_readBack = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_idlePoll = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_movePoll = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_usualMove = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_shortWait = TimeSpan.FromSeconds(10);
 
@@ -339,7 +340,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private static TimeSpan PollWhileMoving(TimeSpan waited)
     {
         if (waited < s_usualMove)
-            return s_readBack;
+            return s_movePoll;
         return waited < s_shortWait ? s_poll : s_idlePoll;
     }
 

@@ -311,7 +311,7 @@ internal sealed class WorkerLoop
         return NodePublisher.Publish(_ports.Kernel.Read(), outcome, state, onlyIfIdle: true);
     }
 
-    // Publish only what lasts long enough to be seen, because the next step waits until it is published.
+    // Publishes only what lasts long enough to be seen.
     private void PublishProgress(StepResult step)
     {
         var isNewPhase = step.Run?.Phase != step.PreviousRun?.Phase;
@@ -320,7 +320,14 @@ internal sealed class WorkerLoop
         var progress = step.Progress?.ToString() ?? "";
         if ((step.After < s_shortestVisible && !mayTakeLong) || progress == _publishedProgress)
             return;
-        NodeAttributes.PublishPrivately(AttributeNames.Progress, progress);
+        void Publish() => NodeAttributes.PublishPrivately(AttributeNames.Progress, progress);
+        // An older text must not arrive later.
+        _earlierProgress?.Await();
+        // The next step begins at once, and does not wait for attrd. If this fails, status only lacks a detail.
+        if (mayTakeLong)
+            _earlierProgress = BackgroundQuery.Start(() => Attempt.Run(Publish));
+        else
+            Publish();
         _publishedProgress = progress;
     }
 

@@ -102,7 +102,7 @@ internal sealed class SimWorker(World world, SimNode node)
             Notify(next);
             var isPublished = Publish(next);
             if (next.After is { } after)
-                Wait(life, world.Now + (after > Timing.Tick ? after : Timing.Tick), node.CibSeenOnDisk?.ParsedToken);
+                Wait(life, world.Now + TimeUntilNextTick(after), node.CibSeenOnDisk?.ParsedToken);
             else if (isPublished)
                 Runs = false;
             else
@@ -131,6 +131,13 @@ internal sealed class SimWorker(World world, SimNode node)
         {
             InTick = false;
         }
+    }
+
+    // Port calls take no time here. Real tools do, so a real worker cannot poll as often as it asks for.
+    private static TimeSpan TimeUntilNextTick(TimeSpan wait)
+    {
+        var least = wait == TimeSpan.Zero ? Timing.Tick : Timing.Poll;
+        return wait > least ? wait : least;
     }
 
     // As WorkerReporter does it.

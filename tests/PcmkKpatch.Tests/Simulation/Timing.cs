@@ -52,6 +52,9 @@ internal static class Timing
     /// <summary>The least time between two ticks of a worker, so that others can act in between.</summary>
     public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>The least time from one look at the cluster to the next.</summary>
+    public static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
+
     public static readonly Policy Policy = new()
     {
         Patch = "installed",
