@@ -1,5 +1,5 @@
-"""The fault campaign: one test for each file in campaign/scenarios. PCMK_KPATCH_HALF=0 or 1 selects every other
-scenario, so that two clusters can share them."""
+"""The fault campaign: one test for each file in campaign/scenarios. PCMK_KPATCH_THIRD=1, 2 or 3 selects every third
+scenario, so that three clusters can share them."""
 
 import os
 from pathlib import Path
@@ -12,8 +12,8 @@ from rollout import Rollout
 
 # Scenarios with two nodes come last, because they need a second cluster.
 CHOSEN = sorted(scenario.all_scenarios(), key=lambda s: -s.nodes)
-if "PCMK_KPATCH_HALF" in os.environ:
-    CHOSEN = CHOSEN[int(os.environ["PCMK_KPATCH_HALF"])::2]
+if "PCMK_KPATCH_THIRD" in os.environ:
+    CHOSEN = CHOSEN[int(os.environ["PCMK_KPATCH_THIRD"]) - 1::3]
 
 
 @pytest.fixture(scope="module")

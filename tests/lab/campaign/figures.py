@@ -16,7 +16,7 @@ from .stage import Outcome
 class Figures:
     """The file is written after every scenario, so that an interrupted campaign has its figures, too.
 
-    It keeps the results of earlier runs with the same binary until a scenario runs again. Two parts of the campaign can
+    It keeps the results of earlier runs with the same binary until a scenario runs again. Several parts of the campaign can
     write to it at the same time."""
 
     def __init__(self, name: str, binary: Path):
