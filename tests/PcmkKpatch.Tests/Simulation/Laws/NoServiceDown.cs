@@ -2,7 +2,8 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 
 /// <summary>
 /// Law 10. A node in our standby returns to service if a service is down that only this node could run. Not checked: a
-/// node whose kernel is uncertain, and one whose worker cannot act because the node is not in the cluster.
+/// node whose kernel is uncertain, one whose worker cannot act because the node is not in the cluster, and a standby
+/// that an old configuration brought back while the agent was stopped there.
 /// </summary>
 internal sealed class NoServiceDown(World world) : Law(world)
 {
@@ -39,8 +40,12 @@ internal sealed class NoServiceDown(World world) : Law(world)
         var isUncertain = node.Disk.Journal?.Phase
             is Phase.Reverse or Phase.Verify or Phase.Rollback or Phase.Parked
             || (node.Disk.Journal?.Phase == Phase.Load && node.Disk.Probation is { EndsAt: null });
-        return IsDrainedByUs(node) && !isUncertain && OnlyStartsOn(node).Any();
+        return IsDrainedByUs(node) && !isUncertain && !IsRestoredUnnoticed(node) && OnlyStartsOn(node).Any();
     }
+
+    // Nothing of ours runs on the node, and Pacemaker starts nothing there. Only an administrator can end it.
+    private static bool IsRestoredUnnoticed(SimNode node) =>
+        node is { IsStandbyRestored: true, Disk.Journal: null, Wanted: null, Worker.Runs: false };
 
     private static bool IsDrainedByUs(SimNode node) => node.Partition is { Cib: var cib }
         && !cib.Configuration.Standby.IsEmpty
