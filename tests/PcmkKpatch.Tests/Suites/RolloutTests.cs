@@ -33,17 +33,18 @@ public sealed class RolloutTests
         Assert.That(token, Is.EqualTo(Token.FreeFor(story.B.Name)));
     }
 
-    // It says so until a monitor finds the cluster idle.
+    // A node shows that result until a monitor finds the cluster idle.
     [TestCase(Verdict.Patched)]
     [TestCase(Verdict.Rehearsed)]
     public void a_node_that_still_shows_the_result_of_its_last_run_keeps_its_turn(Verdict verdict)
     {
-        var story = new Story(Timing.Policy with { Order = "nodeb" });
+        // With a third node, the first one would wait for that one.
+        var story = new Story(new WorldOptions { Nodes = 2, Policy = Timing.Policy with { Order = "nodeb" } });
         var patch = story.A.Disk.Installed;
         story.World.Nodes.ForEach(node => node.Disk.Installed = null);
         story.Until(() => story.World.Nodes.TrueForAll(node => node.StateAttribute == "idle"), "all are idle");
 
-        story.B.StateAttribute = verdict.Word();
+        story.World.Cluster.PublishState(story.B, verdict.Word());
         story.World.Nodes.ForEach(node => node.Disk.Installed = patch);
         story.A.Worker.Start();
         story.Until(() => story.Token.State == TokenState.Held, "a node begins");
@@ -53,12 +54,12 @@ public sealed class RolloutTests
 
     // The next node begins when it sees the result. What is published later could delay the services of its drain.
     [Test]
-    public void a_node_publishes_its_patch_before_the_next_one_takes_the_token()
+    public void a_node_publishes_its_patch_before_the_result_of_its_run()
     {
         // A soak would publish it earlier.
         var story = new Story(Timing.Policy with { Soak = TimeSpan.Zero });
         string? published = null;
-        story.When(call => call.Node == story.B && call.Port == "Token.Swap", _ => published = story.A.PatchAttribute);
+        story.When(_ => story.A.StateAttribute == "patched", _ => published = story.A.PatchAttribute);
 
         story.UntilAllPatched();
 
