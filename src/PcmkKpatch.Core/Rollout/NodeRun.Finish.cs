@@ -75,9 +75,12 @@ public sealed partial class NodeRun
 
         if (boot.HasModule && replaced.Count == 0 && boot.ServiceEnabled)
             return GoToNext(run);
+        var notCopied = boot is { HasModule: false, Staged: false } ? ports.Boot.Stage(module) : null;
         // You may have installed one of these files yourself, so the log names them.
-        var deleted = replaced.Count > 0 ? $"; deleting what it replaces: {string.Join(", ", replaced)}" : "";
-        if (ChangeBootStore(module, boot, replaced) is not { } failure)
+        var deleted = notCopied is null && replaced.Count > 0
+            ? $"; deleting what it replaces: {string.Join(", ", replaced)}"
+            : "";
+        if ((notCopied ?? ReplaceAtBoot(module, boot, replaced)) is not { } failure)
             return StepResult.Wait(run, TimeSpan.Zero, $"preparing to load {module.Name} at boot{deleted}");
         var notYet = $"{module.Name} cannot be prepared for the next boot yet: {failure}{deleted}";
         return IsOverdue(run)
@@ -98,10 +101,8 @@ public sealed partial class NodeRun
     private static string NameOf(string path) => Path.GetFileNameWithoutExtension(path).Replace('-', '_');
 
     // Ends at the first change that fails, and returns why. The next step reads again what is left to do.
-    private string? ChangeBootStore(PatchModule module, BootView boot, List<string> replaced)
+    private string? ReplaceAtBoot(PatchModule module, BootView boot, List<string> replaced)
     {
-        if (boot is { HasModule: false, Staged: false } && ports.Boot.Stage(module) is { } notStaged)
-            return notStaged;
         if (replaced.Select(ports.Boot.Remove).FirstOrDefault(failure => failure is not null) is { } notRemoved)
             return notRemoved;
         if (!boot.HasModule && ports.Boot.Commit(module) is { } notRenamed)

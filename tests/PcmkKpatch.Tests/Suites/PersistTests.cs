@@ -31,6 +31,18 @@ public sealed class PersistTests
     }
 
     [Test]
+    public void if_the_copy_fails_the_log_does_not_say_that_anything_is_deleted()
+    {
+        var story = Story.PatchingA();
+        story.A.Disk.Boot.Modules.Add(SimDisk.Patch(0));
+        story.A.Disk.Boot.FailsAt = BootStep.Stage;
+
+        story.UntilEnded();
+
+        Assert.That(story.A.Worker.Messages, Has.Some.Contains("cannot be prepared").And.None.Contains("deleting"));
+    }
+
+    [Test]
     public void a_newer_patch_that_is_loaded_at_boot_stays()
     {
         var story = Story.PatchingA();
