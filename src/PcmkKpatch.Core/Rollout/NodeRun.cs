@@ -2,8 +2,8 @@ namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
 /// One node's run. It goes through the phases below in order. The journal names each phase before it is tried, so a
-/// worker that was killed starts again right there: a phase checks before it acts, changes at most one thing, and
-/// never sleeps. A rehearsal skips the phases that change the kernel.
+/// worker that was killed starts again right there. A phase first reads what is left to do, may be killed after any
+/// change, and never sleeps. A rehearsal skips the phases that change the kernel.
 /// </summary>
 public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
 {

@@ -48,8 +48,8 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     }
 
     /// <summary>
-    /// The node may publish all its attributes, and not only its state, because its run moves no resources. At the
-    /// release, the next node waits for the new state. What was published after that could delay its drain.
+    /// The run moves no resources now, so the node may publish all its attributes. That includes the release: the next
+    /// node begins when it sees the result, and an attribute that came later would delay its drain.
     /// </summary>
     public bool MayPublishAll => After is null || Run is null or { Phase: Phase.Acquire or Phase.Soak }
         or { Phase: Phase.Release, TokenRelease: TokenRelease.Begun };
