@@ -296,8 +296,8 @@ internal sealed class Agent(ILogger log)
     {
         // The clock may have been set back.
         static TimeSpan AgeOf(string file) => (DateTime.UtcNow - File.GetLastWriteTimeUtc(file)).Duration();
-        // The start wrote the parameters. A node that returns from its run is busy then, because its services start.
-        var isReturning = token?.IsHeldOn(OcfEnvironment.Node) == true && AgeOf(Paths.Parameters) < s_timeToReturn;
+        // The start wrote the parameters. After its run, a node starts its own services, and then the next node's.
+        var isReturning = token is { State: TokenState.Held } && AgeOf(Paths.Parameters) < s_timeToReturn;
         if (isReturning || AgeOf(Paths.SelfChecked) < s_selfCheckInterval)
             return;
         try

@@ -82,12 +82,12 @@ internal sealed partial class AgentLifeTests
         Assert.That(_box.Started(), isReported ? Does.Contain("PCMK_KPATCH_NODE=n2") : Is.Empty);
     }
 
-    // Its services are starting then.
+    // Its own services are starting then, or those of the next node.
     [Test]
-    public void a_node_that_returns_from_its_run_checks_itself_a_minute_later()
+    public void a_node_that_returns_from_its_run_checks_itself_a_minute_later([Values("n1", "n2")] string holder)
     {
         var here = ("OCF_RESKEY_CRM_meta_on_node", "n1");
-        LayStandby("n1", "y", "held node=n1 run=r boot=b since=2126-01-31T22:15:00Z for=run build= by= why=");
+        LayStandby(holder, "y", $"held node={holder} run=r boot=b since=2126-01-31T22:15:00Z for=run build= by= why=");
         _box.Act("start", here);
         _box.Act("monitor", here);
         Assert.That(_box.ChecksItself(), Is.False);
