@@ -185,6 +185,7 @@ def test_a_kernel_warning_after_a_load_is_visible(lab, kernel):
     lab.on(1, ["insmod", f"{FOLDER}/{OLD}.ko"])
     lab.wait_until("the kernel warns", lambda: taint(lab, 1) & 512, timeout=10, interval=0.1)
     assert "WARNING: CPU:" in lab.on(1, ["cat", "/dev/kmsg"]).stdout
+    assert "Read-only" in lab.on(1, "echo text >>/dev/kmsg", check=False).stderr
     assert len([c for c in lab.kernel_calls(1, "insmod") if c["argv"] == [f"{FOLDER}/{OLD}.ko"]]) >= 1
 
 

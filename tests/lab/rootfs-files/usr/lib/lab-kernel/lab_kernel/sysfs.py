@@ -42,9 +42,13 @@ def lay_over():
         _mount("--bind", f"{RUN}/modules", "/proc/modules")
     if not os.path.exists("/dev/kmsg"):
         create("/dev/kmsg", "")
-    # Read-only, because other programs would not write in the kernel's format.
-    _mount("--bind", f"{RUN}/kmsg", "/dev/kmsg")
-    _mount("-o", "remount,bind,ro", "/dev/kmsg")
+    # Read-only, because other programs would not write in the kernel's format. It must be read-only from the first
+    # moment: journald starts at the same time, and a mount that it has opened for writing cannot be changed.
+    read_only = f"{RUN}/kmsg-read-only"
+    create(read_only, "")
+    _mount("--bind", f"{RUN}/kmsg", read_only)
+    _mount("-o", "remount,bind,ro", read_only)
+    _mount("--bind", read_only, "/dev/kmsg")
 
 
 def _mount(*words):
