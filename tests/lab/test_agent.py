@@ -89,7 +89,8 @@ def test_pacemakers_own_tools_accept_the_token(rollout):
     # Pacemaker 3 prints warnings about the lab's workload. There must be none about our agent or token.
     result = lab.on(1, ["crm_verify", "--live-check", "-V"], check=False)
     assert "error" not in result.stderr and "kpatch" not in result.stdout + result.stderr, result.stderr
-    lab.on(1, ["pcs", "property", "config"])
+    # pcs 0.10.8 has no "property config".
+    assert "kpatch-token" in lab.on(1, ["pcs", "property"]).stdout
 
 
 def test_nodes_are_patched_after_the_cluster_was_restarted_in_maintenance_mode(rollout):

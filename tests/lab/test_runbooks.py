@@ -23,7 +23,9 @@ def rollout():
 def with_pcsd(lab: Lab, *nodes: int) -> None:
     """Starts pcsd and authenticates the nodes, as on a cluster that was created with pcs. The other tests do not need pcsd."""
     for index in nodes:
-        lab.on(index, "echo hacluster:lab | chpasswd && systemctl unmask pcsd pcsd-ruby && systemctl start pcsd", timeout=120)
+        lab.on(index, "echo hacluster:lab | chpasswd && systemctl unmask pcsd pcsd-ruby", timeout=120)
+        # On Debian 11, pcsd does not start the daemon that it needs.
+        lab.on(index, "systemctl --runtime add-wants pcsd.service pcsd-ruby.service && systemctl start pcsd", timeout=120)
     command = ["pcs", "host", "auth", *(f"node{index}" for index in nodes), "-u", "hacluster", "-p", "lab"]
     lab.wait_until("pcs has authenticated the nodes", lambda: lab.on(nodes[0], command, check=False, timeout=60).ok, 120)
 
