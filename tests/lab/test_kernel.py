@@ -11,7 +11,7 @@ from rollout_kernel import KernelRollout
 
 @pytest.fixture(scope="module")
 def rollout():
-    with held(KernLab("kernel")) as lab:
+    with held(KernLab("kernel" + os.environ.get("PCMK_KPATCH_KERNLAB_SUFFIX", ""))) as lab:
         lab.up(nodes=1, release="bookworm", product=os.environ["PCMK_KPATCH_PRODUCT"])
         lab.on(1, "systemctl enable --now kernlab-selinux.service")
         yield KernelRollout(lab)
