@@ -89,8 +89,9 @@ def test_pacemakers_own_tools_accept_the_token(rollout):
     # Pacemaker 3 prints warnings about the lab's workload. There must be none about our agent or token.
     result = lab.on(1, ["crm_verify", "--live-check", "-V"], check=False)
     assert "error" not in result.stderr and "kpatch" not in result.stdout + result.stderr, result.stderr
-    # pcs 0.10.8 has no "property config".
-    assert "kpatch-token" in lab.on(1, ["pcs", "property"]).stdout
+    # pcs 0.12 shows only the first property set, so ours must not come before that of the cluster.
+    assert "cluster-name" in lab.on(1, ["pcs", "property"]).stdout
+    assert "pcmk-kpatch-token" in lab.on(1, ["cibadmin", "--query", "--scope", "crm_config"]).stdout
 
 
 def test_nodes_are_patched_after_the_cluster_was_restarted_in_maintenance_mode(rollout):
