@@ -73,9 +73,8 @@ def test_a_rollout_succeeds_and_no_writer_fails(rollout):
     assert rollout.errors() == {} and rollout.failed_operations() == failed
     assert rollout.check_files() > 0
     (reported,) = json.loads(rollout.lab.on(1, ["pcmk-kpatch", "report", "--json"], timeout=120).stdout)["rollouts"]
+    # The DLM of bookworm's kernel often warns when a node leaves, but not always. The runs must succeed in both cases.
     warned = {index: warnings(rollout, index) for index in rollout.nodes}
-    # The kernel of bookworm is known for these warnings. The runs succeed anyway.
-    assert RELEASE != "bookworm" or any(warned.values())
     for run in reported["runs"]:
         phases = {phase["name"]: round(phase["seconds"], 1) for phase in run["phases"]}
         print(f"{run['node']}: {run['verdict']}, {phases}; kernel: {warned[int(run['node'][4:])]}")
