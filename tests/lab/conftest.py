@@ -1,6 +1,7 @@
 """Fixtures for all tests: one lab of three nodes that is started once."""
 
 import os
+from pathlib import Path
 
 import pytest
 
@@ -45,6 +46,10 @@ def pytest_runtest_logreport(report):
     if PASSED and report.when == "teardown" and report.passed and report.nodeid in CALLED:
         with open(PASSED, "a") as file:
             print(report.nodeid, file=file)
+    if PASSED and report.failed:
+        # pytest prints failures only at its end, so an interrupted run would lose them.
+        with open(Path(PASSED).with_suffix(".failed"), "a") as file:
+            print(f"FAILED {report.nodeid}", report.longreprtext, *(text for _, text in report.sections), sep="\n", file=file)
 
 
 @pytest.hookimpl(hookwrapper=True)
