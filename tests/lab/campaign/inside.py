@@ -103,5 +103,13 @@ def strike(action, seconds):
     sys.exit(f"the agent's {action} was never seen")
 
 
+def daemons():
+    """Fails if a daemon of Pacemaker does not run."""
+    running = {os.path.basename(words[0]).decode(errors="replace") for _, words in commands()}
+    missing = {f"pacemaker-{name}" for name in ("based", "fenced", "execd", "attrd", "schedulerd", "controld")} - running
+    if missing:
+        sys.exit(f"no process {', '.join(sorted(missing))}")
+
+
 if __name__ == "__main__":
-    {"hold": hold, "kill": kill, "strike": strike}[sys.argv[1]](*sys.argv[2:])
+    {"hold": hold, "kill": kill, "strike": strike, "daemons": daemons}[sys.argv[1]](*sys.argv[2:])

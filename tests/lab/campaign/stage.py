@@ -18,8 +18,12 @@ from .scenario import Scenario
 # The agent's parameters. A scenario's policy adds to them.
 POLICY = {"retry_delay": "1s", "soak": "1s", "probation": "0s", "order": "node1,node2,node3"}
 
-# An unexpected end counts only after it has stayed the same for this many seconds.
-PATIENCE_WITH_AN_END = 15
+# Before a run and between two attempts, all nodes are unpatched. So that end counts only after it has stayed the same
+# for this many seconds.
+PATIENCE_WITH_UNPATCHED = 15
+# The same for an end that the scenario does not expect. A node may wait 45 seconds for another one to begin, and without
+# pacemaker-attrd it cannot publish that it waits.
+PATIENCE_WITH_A_WRONG_END = 120
 
 
 @dataclass
@@ -236,11 +240,11 @@ class Stage:
             self.outcome.wrong.append(f"the run ended {self.outcome.end}, not {' or '.join(expect.end)}: {self.rollout.token()}")
 
     def _end_that_stays(self) -> str:
-        """An unexpected end counts only if it stays. Before a run and between two attempts, all nodes are unpatched."""
         seen = self.seen_end()
-        if seen in self.scenario.expect.end and seen != "unpatched":
+        expected = seen in self.scenario.expect.end
+        if expected and seen != "unpatched":
             return seen
-        until = time.monotonic() + PATIENCE_WITH_AN_END
+        until = time.monotonic() + (PATIENCE_WITH_UNPATCHED if expected else PATIENCE_WITH_A_WRONG_END)
         while seen and time.monotonic() < until:
             time.sleep(1)
             # A node that has just been started has not joined yet.
@@ -331,6 +335,8 @@ class Stage:
         lab, rollout = self.lab, self.rollout
         for node in rollout.nodes:
             lab.kernel_reset(node)
+            if self.scenario.kills_pacemaker and node in lab.running():
+                self._crash_if_a_daemon_is_missing(node)
             if node not in lab.running():
                 lab.wait_until(f"node{node} is on again", lambda: self._power(node), 60)
         lab.wait_until("all nodes are online", lambda: all(lab.online(node) for node in rollout.nodes), 240)
@@ -347,6 +353,16 @@ class Stage:
                        lambda: self._resumed() and self.seen_end() == "patched" and not rollout.in_standby() and self._all_in_force(),
                        self.scenario.timeout)
         lab.wait_until("the cluster is idle", lab.idle)
+
+    def _crash_if_a_daemon_is_missing(self, node: int) -> None:
+        """If pacemakerd cannot reach corosync in the moment in which a daemon ends, it does not start that daemon again.
+
+        The next scenario needs all daemons. Without pacemaker-attrd, Pacemaker cannot be stopped cleanly."""
+        try:
+            self.lab.wait_until(f"node{node} has all daemons", lambda: faults.inside(self, node, "daemons").ok, 10)
+        except LabError:
+            print(f"node{node} lacks a daemon of Pacemaker, and is booted again")
+            self.lab.crash(node)
 
     def _power(self, node: int) -> bool:
         if node in self.lab.running():
