@@ -362,7 +362,10 @@ class Stage:
             self.lab.wait_until(f"node{node} has all daemons", lambda: faults.inside(self, node, "daemons").ok, 10)
         except LabError:
             print(f"node{node} lacks a daemon of Pacemaker, and is booted again")
+            fences = len(self.fences())
             self.lab.crash(node)
+            # Until the cluster has noticed the crash, it shows the node as online.
+            self.lab.wait_until(f"node{node} is fenced", lambda: f"node{node}" in self.fences()[fences:], 120)
 
     def _power(self, node: int) -> bool:
         if node in self.lab.running():
