@@ -56,15 +56,20 @@ def test_a_part_counts_as_failed_if(start, command, line):
     assert summary(start(script("one", command))) == (1, line)
 
 
-def test_rounds_that_passed_do_not_run_again(start, tmp_path):
+def test_runs_that_passed_are_not_repeated(start, tmp_path):
     part = script("one", f'echo >>"$HERE/runs"; {PASSES}')
     assert summary(start(part, times=2)) == (0, "2 passed, 0 failed")
     assert summary(start(part, times=3)) == (0, "3 passed, 0 failed")
     assert (tmp_path / "runs").read_text().count("\n") == 3
 
 
-def test_a_failure_ends_the_rounds(start):
-    assert summary(start(script("one", FAILS), script("two", PASSES), times=3)) == (1, "1 passed, 1 failed")
+def test_a_failure_ends_the_runs_of_this_part_only(start):
+    assert summary(start(script("one", FAILS), script("two", PASSES), times=3)) == (1, "3 passed, 1 failed")
+
+
+def test_a_missing_program_is_a_failure(start):
+    missing = "Part('two', '', ('no-such-program',), tree='')"
+    assert summary(start(script("one", PASSES), missing)) == (1, "0 passed, 1 failed")
 
 
 def test_a_flaky_part_fails_until_its_record_is_removed(start, tmp_path):
