@@ -11,11 +11,11 @@ import pytest
 
 LAB = Path(__file__).resolve().parent
 
-# Its arguments are the path of tests/run, a list of parts, and the options for tests/run.
+# Its arguments are the path of tests/run, a list of parts, how many of them run at a time, and the options for tests/run.
 DRIVER = """
 import runpy, sys
 run = runpy.run_path(sys.argv[1])["main"].__globals__
-run.update(ALL=eval(sys.argv.pop(2), run), AT_A_TIME=1, prepare=lambda parts: None, why_not=lambda: "")
+run.update(ALL=eval(sys.argv.pop(2), run), AT_A_TIME=int(sys.argv.pop(2)), prepare=lambda parts: None, why_not=lambda: "")
 run.update(keys_of=lambda parts: {part.name: "key" for part in parts})
 del sys.argv[1]
 sys.exit(run["main"]())
@@ -32,10 +32,10 @@ def script(name: str, command: str) -> str:
 @pytest.fixture
 def start(tmp_path):
     """Starts tests/run with these parts. Their commands find a folder for their files in $HERE."""
-    def start(*parts: str, times: int = 1) -> subprocess.Popen:
+    def start(*parts: str, times: int = 1, at_a_time: int = 1, names: tuple = ("--all",)) -> subprocess.Popen:
         environment = {name: value for name, value in os.environ.items() if not name.startswith(("PCMK_KPATCH_", "PYTEST_"))}
         return subprocess.Popen(
-            [sys.executable, "-B", "-c", DRIVER, LAB.parent / "run", f"[{', '.join(parts)}]", "--all", f"--times={times}"],
+            [sys.executable, "-B", "-c", DRIVER, LAB.parent / "run", f"[{', '.join(parts)}]", str(at_a_time), *names, f"--times={times}"],
             env={**environment, "PCMK_KPATCH_LAB": str(tmp_path), "HERE": str(tmp_path), "PYTHONPATH": str(LAB)},
             stdout=subprocess.PIPE, text=True, start_new_session=True)
     return start
@@ -67,9 +67,28 @@ def test_a_failure_ends_the_runs_of_this_part_only(start):
     assert summary(start(script("one", FAILS), script("two", PASSES), times=3)) == (1, "3 passed, 1 failed")
 
 
-def test_a_missing_program_is_a_failure(start):
-    missing = "Part('two', '', ('no-such-program',), tree='')"
-    assert summary(start(script("one", PASSES), missing)) == (1, "0 passed, 1 failed")
+def test_a_missing_program_is_a_failure_of_this_part_only(start):
+    missing = "Part('one', '', ('no-such-program',), tree='')"
+    assert summary(start(missing, script("two", PASSES))) == (1, "1 passed, 1 failed")
+
+
+def test_the_table_shows_the_runs_and_results_of_each_part(start):
+    output, _ = start(script("one", FAILS), script("two", "echo 2 passed, 0 failed"), times=3).communicate(timeout=300)
+    rows = [line.split()[:4] for line in output.splitlines() if line.startswith(("PART ", "one ", "two "))]
+    assert rows == [["PART", "RUNS", "PASSED", "FAILED"], ["one", "1", "0", "1"], ["two", "3", "6", "0"]]
+
+
+def test_parts_start_in_the_order_of_the_command_line(start, tmp_path):
+    parts = [script(name, f'echo {name} >>"$HERE/runs"; {PASSES}') for name in ("one", "two", "three")]
+    assert summary(start(*parts, names=("two", "three", "one"))) == (0, "3 passed, 0 failed")
+    assert (tmp_path / "runs").read_text().split() == ["two", "three", "one"]
+
+
+def test_a_part_runs_again_while_another_one_is_still_in_its_first_run(start):
+    # The first run of "slow" only ends when the second run of "fast" has started.
+    slow = script("slow", f"""timeout 200 sh -c 'until [ -e "$HERE/second" ]; do sleep 0.1; done' && {PASSES}""")
+    fast = script("fast", f'[ -e "$HERE/first" ] && touch "$HERE/second"; touch "$HERE/first"; {PASSES}')
+    assert summary(start(slow, fast, times=2, at_a_time=2)) == (0, "4 passed, 0 failed")
 
 
 def test_a_flaky_part_fails_until_its_record_is_removed(start, tmp_path):
