@@ -68,6 +68,12 @@ def test_each_node_is_a_separate_machine(lab):
     assert "lab-test.service" in ran.stdout
 
 
+def test_the_next_start_of_the_cluster_has_pacemakers_defaults(lab):
+    """With a short dc-deadtime, `pcs cluster start --all` sometimes ends with a fenced node."""
+    properties = lab.on(1, ["cibadmin", "--query", "--scope", "crm_config"]).stdout
+    assert "dc-deadtime" not in properties and "startup-fencing" not in properties, properties
+
+
 def test_a_command_returns_its_output_and_exit_code(lab):
     result = lab.on(2, "cat; echo wrong >&2; exit 7", stdin="asked", check=False)
     assert (result.exit_code, result.stdout, result.stderr) == (7, "asked", "wrong\n")

@@ -11,6 +11,10 @@ FENCE_DEVICE = "fencing"
 # our health check parks a node that was just patched.
 TOKEN = 10000
 
+# These properties make the first start faster. The lab removes them when all nodes have joined. They belong together:
+# corosync needs up to 9 s to find the other nodes, and the DC would fence a node that has not joined after 5 s.
+FIRST_START = {"dc-deadtime": "5s", "startup-fencing": "false"}
+
 # The schema of the CIB for each release. With an older one, crm_mon and crm_simulate of trixie first convert the CIB,
 # which takes 0.2 s, and seconds on an emulated machine. New clusters have the newest schema.
 SCHEMAS = {"bullseye": "pacemaker-3.0", "bookworm": "pacemaker-3.9", "trixie": "pacemaker-4.0"}
@@ -40,9 +44,7 @@ def initial_cib(nodes: int, releases: list, fenced: bool = True, remotes: int = 
         "stonith-enabled": "true" if fenced else "false",
         "stonith-timeout": "120s",
         "cluster-delay": "120s",
-        "dc-deadtime": "5s",
-        # Nodes may need longer than that to find each other. The lab removes this when all have joined.
-        "startup-fencing": "false",
+        **FIRST_START,
         # Otherwise the cluster runs only one action at a time if this machine is busy, for example with other labs.
         "load-threshold": "10000%",
         "cluster-name": "lab",
