@@ -72,6 +72,15 @@ def test_a_missing_program_is_a_failure_of_this_part_only(start):
     assert summary(start(missing, script("two", PASSES))) == (1, "1 passed, 1 failed")
 
 
+@pytest.mark.parametrize("file", ["one.log", "one.key-1.result"])
+def test_a_file_that_cannot_be_written_is_a_failure_of_this_part_only(start, file):
+    # The first part puts a folder where the file of the next one should be.
+    first = script("first", f'mkdir -p "$HERE/logs/{file}"; {PASSES}')
+    output, _ = start(first, script("one", PASSES), script("two", PASSES)).communicate(timeout=300)
+    assert "failed in one: could not run: " in output
+    assert output.endswith("\n2 passed, 1 failed\n")
+
+
 def test_the_table_shows_the_runs_and_results_of_each_part(start):
     output, _ = start(script("one", FAILS), script("two", "echo 2 passed, 0 failed"), times=3).communicate(timeout=300)
     rows = [line.split()[:4] for line in output.splitlines() if line.startswith(("PART ", "one ", "two "))]
