@@ -11,8 +11,8 @@ FENCE_DEVICE = "fencing"
 # our health check parks a node that was just patched.
 TOKEN = 10000
 
-# These properties make the first start faster. The lab removes them when all nodes have joined. They belong together:
-# corosync needs up to 9 s to find the other nodes, and the DC would fence a node that has not joined after 5 s.
+# A short dc-deadtime makes the first start faster. But corosync can need longer than that to find the other nodes, and
+# with startup-fencing the DC would fence them. The lab removes both properties when all nodes have joined.
 FIRST_START = {"dc-deadtime": "5s", "startup-fencing": "false"}
 
 # The schema of the CIB for each release. With an older one, crm_mon and crm_simulate of trixie first convert the CIB,
