@@ -215,6 +215,8 @@ class Driven(ABC):
         for index in self.running():
             for title, command in {
                 "crm_mon": "crm_mon -1rfA --fence-history=3",
+                # A daemon that shuts down writes so many lines that the reason is no longer among the last ones.
+                "errors": "journalctl -b --no-pager -n 10 -o short-precise -p err",
                 "journal": f"journalctl -b --no-pager -n {lines} -o short-precise "
                            "-u corosync -u pacemaker -u 'pcmk-kpatch*' -u 'kpatch*' -u lab-kernel",
             }.items():
