@@ -44,7 +44,9 @@ def initial_cib(nodes: int, releases: list, fenced: bool = True, remotes: int = 
         "stonith-enabled": "true" if fenced else "false",
         "stonith-timeout": "120s",
         "cluster-delay": "120s",
-        **FIRST_START,
+        # With a short dc-deadtime, a node of a newer release may become the DC before the older ones have joined. It
+        # would refuse them, and their Pacemaker would stay down.
+        **(FIRST_START if len(set(releases)) == 1 else {}),
         # Otherwise the cluster runs only one action at a time if this machine is busy, for example with other labs.
         "load-threshold": "10000%",
         "cluster-name": "lab",
