@@ -64,6 +64,10 @@ class Scenario:
     expect: Expected
 
     @property
+    def measures_downtime(self) -> bool:
+        return any(step.do == "services-return" for step in self.heal)
+
+    @property
     def kills_pacemaker(self) -> bool:
         """True if the scenario kills one of Pacemaker's daemons. With most of them, the controller ends, too."""
         return any(step.do == "kill" and step.options.get("process", "").startswith("pacemaker") for step in self.fault)
