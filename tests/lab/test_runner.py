@@ -72,13 +72,17 @@ def test_a_missing_program_is_a_failure_of_this_part_only(start):
     assert summary(start(missing, script("two", PASSES))) == (1, "1 passed, 1 failed")
 
 
-@pytest.mark.parametrize("file", ["one.log", "one.key-1.result"])
-def test_a_file_that_cannot_be_written_is_a_failure_of_this_part_only(start, file):
+@pytest.mark.parametrize("file, command, reason, line", [
+    ("one.log", PASSES, "could not run", "2 passed, 1 failed"),
+    ("one.key-1.result", PASSES, "could not store the result", "3 passed, 1 failed"),
+    ("one.key-1.failed", "echo 5 passed, 2 failed; exit 1", "could not store the result", "7 passed, 2 failed"),
+], ids=["the log", "the result", "the failures"])
+def test_a_file_that_cannot_be_written_is_a_failure_of_this_part_only(start, file, command, reason, line):
     # The first part puts a folder where the file of the next one should be.
     first = script("first", f'mkdir -p "$HERE/logs/{file}"; {PASSES}')
-    output, _ = start(first, script("one", PASSES), script("two", PASSES)).communicate(timeout=300)
-    assert "failed in one: could not run: " in output
-    assert output.endswith("\n2 passed, 1 failed\n")
+    output, _ = start(first, script("one", command), script("two", PASSES)).communicate(timeout=300)
+    assert output.splitlines()[-1] == line
+    assert f"failed in one: {reason}: " in output
 
 
 def test_the_table_shows_the_runs_and_results_of_each_part(start):
