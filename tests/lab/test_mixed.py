@@ -158,8 +158,9 @@ def test_a_run_survives_the_loss_of_the_dc(rollout):
 def restart_with_the_old_dc_first(lab, old_dc, others):
     """The cluster refuses the old DC, and its Pacemaker stops for good. Without an upgrade there is one way back: stop
     the cluster on the other nodes, so that it becomes the DC again."""
+    # The controller exits right after this message, so journald may be too late to find out its unit.
     lab.wait_until("the old DC is refused", lambda: "incompatible" in lab.on(
-        old_dc, ["journalctl", "-b", "--no-pager", "-u", "pacemaker"]).stdout, 120)
+        old_dc, ["journalctl", "-b", "--no-pager", "--identifier", "pacemaker-controld"]).stdout, 120)
     lab.wait_until("its Pacemaker has ended", lambda: not lab.on(old_dc, ["systemctl", "is-active", "pacemaker"], check=False).ok, 120)
     assert not lab.online(old_dc)
     for index in others:
