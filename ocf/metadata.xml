@@ -128,7 +128,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="10min"/>
     </parameter>
     <parameter name="retry_delay" unique="0" required="0">
-      <longdesc lang="en">How long a node waits before it tries again after a run that left the kernel unchanged: a check refused the run, or the drain took too long. The delay doubles with each attempt: up to four times this value if a check refused the run, otherwise up to 24 hours. After a success, and when the patch or a parameter changes, it is this value again. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long a node waits before it tries again after a run that left the kernel unchanged: a check refused the run, or the drain took too long. The delay doubles with each attempt, up to 24 hours. If a check refused the run, it only grows to four times this value, or to 5 minutes if that is longer. After a success, and when the patch or a parameter changes, it is this value again. Write a time such as 90s, 10min or 2h.</longdesc>
       <shortdesc lang="en">delay before a node tries again</shortdesc>
       <content type="string" default="15min"/>
     </parameter>

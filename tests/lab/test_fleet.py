@@ -59,8 +59,7 @@ def test_the_gate_command_runs_on_each_node_and_its_output_is_shown(rollout, pol
     lab = rollout.lab
     for index in rollout.nodes:
         lab.on(index, f"printf '#!/bin/sh\\necho $PCMK_KPATCH_NODE asks: change freeze until monday\\nexit 1\\n' >{GATE} && chmod 755 {GATE}")
-    # The default. With the lab's 1s, two refused nodes can pass the token to each other, and the third never gets it.
-    policy(gate_command=GATE, retry_delay="15min")
+    policy(gate_command=GATE)
     with Observer(rollout) as observer:
         rollout.install_patch()
         lab.wait_until("every node was refused", lambda: all(
@@ -70,7 +69,6 @@ def test_the_gate_command_runs_on_each_node_and_its_output_is_shown(rollout, pol
         assert shown.exit_code == 2 and "change freeze until monday" in shown.stdout
         for index in rollout.nodes:
             lab.on(index, f"ln -sf /bin/true {GATE}")
-        policy(retry_delay="1s")
         rollout.wait_done()
     assert observer.violations == []
 

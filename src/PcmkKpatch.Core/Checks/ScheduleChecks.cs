@@ -3,8 +3,9 @@ namespace PcmkKpatch.Core.Checks;
 /// <summary>May a run start at this time?</summary>
 public static class ScheduleChecks
 {
-    // So a node that a check refused waits for four times retry_delay at most.
-    private const int MostRefusalsCounted = 3;
+    // A refused node keeps its place in the order. So even a short delay must grow until the other nodes have had their
+    // turn. Otherwise refused nodes pass the token to each other, and the nodes after them never get it.
+    private static readonly TimeSpan s_timeForOthers = TimeSpan.FromMinutes(5);
 
     private static readonly string[] s_timetable =
     [
@@ -27,9 +28,7 @@ public static class ScheduleChecks
         // A new build starts with one retry_delay again.
         if (last.Patch is { } before && module?.IsBuild(before.BuildId) == false)
             times = Math.Min(times, 1);
-        // What made a check refuse may end at any time, and checking again costs little.
-        var isCheap = last.Verdict == Verdict.Refused;
-        var end = ended + policy.RetryAfter(isCheap ? Math.Min(times, MostRefusalsCounted) : times);
+        var end = ended + FindDelay(last.Verdict, times, policy);
         if (times == 0 || now.Wall >= end)
             yield break;
         var runs = times == 1 ? "the last run" : $"the last {times} runs";
@@ -94,6 +93,16 @@ public static class ScheduleChecks
                 ? Catalogue.ScheduleHoldAll.With(person, end + reason)
                 : Catalogue.ScheduleHold.With(person, hold.Node, end + reason);
         }
+    }
+
+    private static TimeSpan FindDelay(Verdict verdict, int times, Policy policy)
+    {
+        var delay = policy.RetryAfter(times);
+        if (verdict != Verdict.Refused)
+            return delay;
+        // What made a check refuse may end at any time, and checking again costs little.
+        var longest = Enumerable.Max([4 * policy.RetryDelay, s_timeForOthers]);
+        return delay < longest ? delay : longest;
     }
 
     private static int CountFailures(Run last)

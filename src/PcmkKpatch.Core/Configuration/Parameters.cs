@@ -124,9 +124,9 @@ public static class Parameters
     private static readonly Parameter s_retryDelay = new(
         "retry_delay", "15min", "delay before a node tries again",
         "How long a node waits before it tries again after a run that left the kernel unchanged: a check refused the "
-        + "run, or the drain took too long. The delay doubles with each attempt: up to four times this value if a "
-        + "check refused the run, otherwise up to 24 hours. After a success, and when the patch or a parameter "
-        + "changes, it is this value again." + Times);
+        + "run, or the drain took too long. The delay doubles with each attempt, up to 24 hours. If a check refused "
+        + "the run, it only grows to four times this value, or to 5 minutes if that is longer. After a success, and "
+        + "when the patch or a parameter changes, it is this value again." + Times);
 
     private static readonly Parameter s_window = new(
         "window", "", "weekly time windows in which a run may start",

@@ -74,6 +74,17 @@ internal sealed class Always(string port, Fault fault) : IFaults
     public Fault At(World world, PortCall call) => call.Port == port ? fault : Fault.None;
 }
 
+/// <summary>Every call of one port takes this long, and the world continues meanwhile.</summary>
+internal sealed class SlowPort(string port, TimeSpan duration) : IFaults
+{
+    public Fault At(World world, PortCall call)
+    {
+        if (call.Port == port)
+            world.RunDuringCall(duration);
+        return Fault.None;
+    }
+}
+
 /// <summary>The worker's process was killed. The code under test must not catch this.</summary>
 internal sealed class WorkerKilledException : Exception;
 

@@ -249,14 +249,14 @@ public sealed class GateTests
     public void each_refusal_at_the_gate_doubles_the_delay_up_to_a_limit()
     {
         var first = Timing.Policy.RetryDelay;
+        var longest = TimeSpan.FromMinutes(5);
         var story = Story.PatchingA(policy: Timing.Policy with { GateCommand = "/usr/local/sbin/may-i" });
         story.A.GateCommandFailure = "exit code 1: the backup is running";
         story.Until(() => story.A.Disk.Last?.TimesPostponed == 1, "it is refused");
-        foreach (var (tries, delay) in ((int, TimeSpan)[])
-                [(2, first), (3, 2 * first), (4, 4 * first), (5, 4 * first)])
+        foreach (var delay in (TimeSpan[])[first, 2 * first, 4 * first, 8 * first, 16 * first, longest, longest])
         {
-            var ended = story.World.Now;
-            story.Until(() => story.A.Disk.Last?.TimesPostponed == tries, $"it is refused {tries} times");
+            var (ended, tries) = (story.World.Now, story.A.Disk.Last!.TimesPostponed);
+            story.World.RunUntil(() => story.A.Disk.Last.TimesPostponed > tries, 2 * longest);
             Assert.That(
                 story.World.Now - ended, Is.InRange(delay - TimeSpan.FromSeconds(1), delay + TimeSpan.FromSeconds(5)));
         }
@@ -273,6 +273,23 @@ public sealed class GateTests
         story.A.GateCommandFailure = null;
         story.UntilAllPatched();
         Assert.That(story.A.Disk.Last!.TimesPostponed, Is.Zero);
+    }
+
+    // Each refusal takes longer than four times retry_delay. The refused nodes come first in the order.
+    [TestCase(3)]
+    [TestCase(5)]
+    public void nodes_that_are_refused_again_and_again_do_not_keep_the_token_from_the_last_one(int nodes)
+    {
+        var policy = Timing.Policy with { GateCommand = "/usr/local/sbin/may-i", RetryDelay = TimeSpan.FromSeconds(1) };
+        var story = new Story(new WorldOptions { Nodes = nodes, Policy = policy });
+        var last = story.World.Nodes[^1];
+        foreach (var node in story.World.Nodes.Where(node => node != last))
+            node.GateCommandFailure = "exit code 1: the backup is running";
+        story.World.Faults = new SlowPort("Host.RunGateCommand", TimeSpan.FromSeconds(10));
+
+        var isPatched = story.World.RunUntil(() => !last.PatchIsDue(), TimeSpan.FromMinutes(15));
+
+        Assert.That(isPatched, Is.True, last.Worker.LastMessage);
     }
 
     [Test]
