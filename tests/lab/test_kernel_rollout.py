@@ -39,9 +39,11 @@ def fenced(rollout) -> list:
     return [fence["target"] for fence in rollout.lab.fences()[rollout.fenced_before:]]
 
 
-def holder(rollout, timeout: float = 240) -> int:
-    """The node that has the token."""
-    return int(rollout.wait_token("held", timeout).split("node=node")[1].split()[0])
+def wait_stopped(rollout, state: str) -> int:
+    """Waits until the token is halted or parked, and returns the node that it names.
+
+    That may not be the first node that had the token, because a run is refused if the cluster is not idle in time."""
+    return int(rollout.wait_token(state, 600).split("node=node")[1].split()[0])
 
 
 def wait_back(rollout, index: int, before: dict) -> None:
@@ -75,8 +77,7 @@ def test_a_stalled_transition_is_reversed_and_halts_the_rollout(rollout):
     for index in rollout.nodes:
         rollout.inside[index].helper("lab_sleepers")
     rollout.install("stalled")
-    first = holder(rollout)
-    rollout.wait_token("halted", 400)
+    first = wait_stopped(rollout, "halted")
     rollout.lab.wait_until("all nodes are back in service", lambda: rollout.in_standby() == [] and rollout.active()["logger"][0] == 3, 120)
     assert rollout.wait_ended(first)["verdict"] == "stalled"
     assert all(inside.patches() == [] for inside in rollout.inside.values())
@@ -86,8 +87,7 @@ def test_a_stalled_transition_is_reversed_and_halts_the_rollout(rollout):
 def test_a_warning_in_the_soak_parks_the_node_until_you_abort(rollout):
     rollout.change(soak="60s")
     rollout.install("warn_later")
-    rollout.wait_token("parked", 400)
-    first = int(rollout.token().split("node=node")[1].split()[0])
+    first = wait_stopped(rollout, "parked")
     assert rollout.in_standby() == [f"node{first}"]
     assert rollout.status(first)["local_run"]["verdict"] == "unhealthy"
     assert all(rollout.inside[i].patches() == [] for i in rollout.nodes if i != first)
@@ -101,10 +101,10 @@ def panic_in_the_load(rollout) -> int:
     """Installs a patch that panics during the load. Waits until the node was fenced and is back. Returns its index."""
     before = boots(rollout)
     rollout.install("panic_at_once")
-    first = holder(rollout)
+    rollout.lab.wait_until("a node booted again", lambda: any(rollout.lab.boot_id(i) not in (None, before[i]) for i in rollout.nodes), 600)
+    first = wait_stopped(rollout, "halted")
     wait_back(rollout, first, before)
     assert {i for i in rollout.nodes if rollout.lab.boot_id(i) != before[i]} == {first}, "no other node has rebooted"
-    rollout.wait_token("halted", 400)
     rollout.lab.wait_until("all nodes are back in service", lambda: rollout.in_standby() == [] and rollout.active()["logger"][0] == 3, 240)
     assert rollout.wait_ended(first)["verdict"] == "node-down"
     assert rollout.inside[first].patches() == []
