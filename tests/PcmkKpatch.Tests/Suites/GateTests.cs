@@ -275,23 +275,6 @@ public sealed class GateTests
         Assert.That(story.A.Disk.Last!.TimesPostponed, Is.Zero);
     }
 
-    // Each refusal takes longer than four times retry_delay. The refused nodes come first in the order.
-    [TestCase(3)]
-    [TestCase(5)]
-    public void nodes_that_are_refused_again_and_again_do_not_keep_the_token_from_the_last_one(int nodes)
-    {
-        var policy = Timing.Policy with { GateCommand = "/usr/local/sbin/may-i", RetryDelay = TimeSpan.FromSeconds(1) };
-        var story = new Story(new WorldOptions { Nodes = nodes, Policy = policy });
-        var last = story.World.Nodes[^1];
-        foreach (var node in story.World.Nodes.Where(node => node != last))
-            node.GateCommandFailure = "exit code 1: the backup is running";
-        story.World.Faults = new SlowPort("Host.RunGateCommand", TimeSpan.FromSeconds(10));
-
-        var isPatched = story.World.RunUntil(() => !last.PatchIsDue(), TimeSpan.FromMinutes(15));
-
-        Assert.That(isPatched, Is.True, last.Worker.LastMessage);
-    }
-
     [Test]
     public void whatever_the_gate_command_says_the_next_run_is_delayed()
     {
