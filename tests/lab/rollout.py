@@ -145,6 +145,16 @@ class Rollout:
             return run and run["phase"] in phases and run["phase"]
         return self.lab.wait_until(f"node{index} is in phase {' or '.join(phases)}", phase, timeout, interval=0.1)
 
+    def wait_holder_in(self, phase: str, timeout: float = 300) -> int:
+        """Waits until the node that holds the token is in that phase, and returns the node.
+
+        That may not be the first node that had the token, because a run is refused if the cluster is not idle in time."""
+        def holder():
+            found = re.match(r"held node=node(\d+)", self.token())
+            run = found and self.status(int(found[1]))["local_run"]
+            return run and run["phase"] == phase and int(found[1])
+        return self.lab.wait_until(f"the node with the token is in phase {phase}", holder, timeout)
+
     def wait_done(self, timeout: float = 240) -> None:
         """Waits until every node is patched and back in service, and the token is free."""
         self.lab.wait_until(

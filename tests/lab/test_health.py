@@ -16,8 +16,7 @@ def test_a_kernel_warning_in_the_soak_parks_the_node_and_is_recorded(rollout):
     lab = rollout.lab
     rollout.change(soak="10min")
     rollout.install_patch()
-    running = int(rollout.wait_token("held").split("node=node")[1][0])
-    rollout.wait_phase(running, "soak")
+    running = rollout.wait_holder_in("soak")
     lab.trouble(running, "warn")
     assert f"node=node{running}" in rollout.wait_token("parked", 60)
     assert rollout.in_standby() == [f"node{running}"]
@@ -32,8 +31,7 @@ def test_a_unit_that_fails_while_the_node_is_watched_parks_it(rollout):
     lab = rollout.lab
     rollout.change(soak="10min")
     rollout.install_patch()
-    running = int(rollout.wait_token("held").split("node=node")[1][0])
-    rollout.wait_phase(running, "soak")
+    running = rollout.wait_holder_in("soak")
     lab.on(running, ["systemd-run", "--unit=sick", "false"])
     try:
         assert "sick.service" in rollout.wait_token("parked", 60)
@@ -50,8 +48,7 @@ def test_a_failed_health_check_parks_the_node(rollout):
                       "chmod 755 /root/check; rm -f /root/sick")
     rollout.change(health_check="/root/check", soak="10min")
     rollout.install_patch()
-    running = int(rollout.wait_token("held").split("node=node")[1][0])
-    rollout.wait_phase(running, "soak")
+    running = rollout.wait_holder_in("soak")
     lab.on(running, ["touch", "/root/sick"])
     token = rollout.wait_token("parked", 120)
     assert "the database is slow" in token.replace("%20", " ")
@@ -65,8 +62,7 @@ def test_an_unhealthy_node_is_rebooted_without_a_fence(rollout):
     fences = len(lab.fences())
     rollout.change(rollback="reboot", soak="10min")
     rollout.install_patch()
-    running = int(rollout.wait_token("held").split("node=node")[1][0])
-    rollout.wait_phase(running, "soak")
+    running = rollout.wait_holder_in("soak")
     boot = lab.on(running, ["cat", "/proc/sys/kernel/random/boot_id"]).stdout
     lab.trouble(running, "oops")
     rollout.wait_token("halted", 240)

@@ -206,8 +206,8 @@ def panic(rollout, drain: str) -> dict:
     rollout.fenced_before = len(rollout.lab.fences())
     since, before, panics = clocks(rollout), boots(rollout), {index: count_panics(rollout, index) for index in rollout.nodes}
     rollout.install("panic_at_once")
-    first = int(rollout.wait_token("held", 400).split("node=node")[1].split()[0])
-    rollout.lab.wait_until("the node panics", lambda: count_panics(rollout, first) > panics[first], 600)
+    # It may not be the first node that had the token, because a run is refused if the cluster is not idle in time.
+    (first,) = rollout.lab.wait_until("a node panics", lambda: [i for i in rollout.nodes if count_panics(rollout, i) > panics[i]], 1000)
     down = time.monotonic()
     wait_back(rollout, first, before)
     assert halting(rollout, first)["verdict"] == "node-down" and rollout.inside[first].patches() == []
