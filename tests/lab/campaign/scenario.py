@@ -51,7 +51,7 @@ class Scenario:
     title: str
     about: str
     nodes: int
-    # The nodes on which a patch is due: "not-dc", "dc" or "all".
+    # The nodes on which a patch is due: "not-dc", "dc" or "all". With "all", the steps begin at the first load.
     patch: str
     policy: dict
     kernel: dict

@@ -212,10 +212,12 @@ class Stage:
         self.offered = set(self.rollout.nodes) if self.scenario.patch == "all" else {self.roles["running"]}
         self.rollout.install_patch(nodes=sorted(self.offered))
         if self.scenario.patch == "all":
-            # Any node can be the first one.
-            token = self.rollout.wait_token("held", 120)
-            self.roles["running"] = int(token.split("node=node")[1].split()[0])
+            # The first node with the token may be refused, so only a load shows which node runs.
+            self.roles["running"] = self.lab.wait_until("a node loads the patch", self._node_that_loads, 240, interval=0.1)
             self.roles["bystander"] = self._bystander()
+
+    def _node_that_loads(self) -> int:
+        return next((node for node in self.rollout.nodes if self.rollout.insertions(node)), 0)
 
     def _steps(self, steps: tuple) -> None:
         for step in steps:
