@@ -36,13 +36,14 @@ def test_the_next_node_begins_only_after_the_pause(rollout, policy):
     with Observer(rollout) as observer:
         rollout.install_patch()
         first = rollout.wait_holder_in("pause")
+        holders = list(observer.holders)
         lab.wait_until("all resources are active as before", lambda: rollout.active() == before)
         assert rollout.in_standby() == [] and rollout.patched(first)
         assert rollout.token().startswith(f"held node=node{first} ")
         assert not persisted(rollout, first), "the patch is loaded at boot only after the pause"
         lab.wait_until("the other nodes say that they wait for another one", lambda: all(
             node(rollout, i)["state"] == "waiting token.held: another node comes first" for i in rollout.nodes if i != first), 60)
-        assert observer.holders[-1] == f"node{first}"
+        assert observer.holders == holders and holders[-1] == f"node{first}"
         assert [i for i in rollout.nodes if rollout.patched(i)] == [first]
         # A new value takes effect at once, so the run does not wait for an hour.
         policy(pause="1s")
