@@ -217,6 +217,8 @@ class Driven(ABC):
                 "crm_mon": "crm_mon -1rfA --fence-history=3",
                 # A daemon that shuts down writes so many lines that the reason is no longer among the last ones.
                 "errors": "journalctl -b --no-pager -n 10 -o short-precise -p err",
+                # Why a node was reset is only in the journal of the boot before.
+                "errors before the last boot": "journalctl -b -1 --no-pager -n 20 -o short-precise -p err",
                 "journal": f"journalctl -b --no-pager -n {lines} -o short-precise "
                            "-u corosync -u pacemaker -u 'pcmk-kpatch*' -u 'kpatch*' -u lab-kernel",
             }.items():
