@@ -77,6 +77,19 @@ class KernelRollout(Rollout):
                   "cibadmin --delete --scope resources --xml-text '<primitive id=\"fencing\"/>'", timeout=120)
         self.settle()
 
+    def delay_sbd_at_boot(self) -> None:
+        """Makes sbd, and with it Pacemaker, wait for two watchdog timeouts at its next start.
+
+        Otherwise a machine that crashed joins again before stonith-watchdog-timeout is over. It then learns that it was
+        fenced, its Pacemaker stops, and sbd resets it a second time."""
+        for index in self.nodes:
+            self.lab.on(index, """
+                set -e
+                echo SBD_DELAY_START=yes >>/etc/default/sbd
+                mkdir -p /etc/systemd/system/sbd.service.d
+                printf '[Service]\\nTimeoutStartSec=600\\n' >/etc/systemd/system/sbd.service.d/delay.conf
+                sync""", timeout=120)
+
     def settle(self) -> None:
         """Waits until the agent is started on all nodes, and the cluster is idle."""
         self.lab.wait_until("the agent is started on all nodes", lambda: self.agents() == len(self.nodes), 240, interval=10)

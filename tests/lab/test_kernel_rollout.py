@@ -39,7 +39,7 @@ def fenced(rollout) -> list:
     return [fence["target"] for fence in rollout.lab.fences()[rollout.fenced_before:]]
 
 
-def wait_stopped(rollout, state: str) -> int:
+def wait_node_of_token(rollout, state: str) -> int:
     """Waits until the token is halted or parked, and returns the node that it names.
 
     That may not be the first node that had the token, because a run is refused if the cluster is not idle in time."""
@@ -77,7 +77,7 @@ def test_a_stalled_transition_is_reversed_and_halts_the_rollout(rollout):
     for index in rollout.nodes:
         rollout.inside[index].helper("lab_sleepers")
     rollout.install("stalled")
-    first = wait_stopped(rollout, "halted")
+    first = wait_node_of_token(rollout, "halted")
     rollout.lab.wait_until("all nodes are back in service", lambda: rollout.in_standby() == [] and rollout.active()["logger"][0] == 3, 120)
     assert rollout.wait_ended(first)["verdict"] == "stalled"
     assert all(inside.patches() == [] for inside in rollout.inside.values())
@@ -87,7 +87,7 @@ def test_a_stalled_transition_is_reversed_and_halts_the_rollout(rollout):
 def test_a_warning_in_the_soak_parks_the_node_until_you_abort(rollout):
     rollout.change(soak="60s")
     rollout.install("warn_later")
-    first = wait_stopped(rollout, "parked")
+    first = wait_node_of_token(rollout, "parked")
     assert rollout.in_standby() == [f"node{first}"]
     assert rollout.status(first)["local_run"]["verdict"] == "unhealthy"
     assert all(rollout.inside[i].patches() == [] for i in rollout.nodes if i != first)
@@ -97,19 +97,22 @@ def test_a_warning_in_the_soak_parks_the_node_until_you_abort(rollout):
     assert fenced(rollout) == []
 
 
-def panic_in_the_load(rollout) -> int:
-    """Installs a patch that panics during the load. Waits until the node was fenced and is back. Returns its index."""
+def panic_in_the_load(rollout) -> tuple:
+    """Installs a patch that panics during the load. Waits until the node was fenced and is back.
+
+    Returns its index, and the boot ids of all nodes right after its first reset."""
     before = boots(rollout)
     rollout.install("panic_at_once")
-    rollout.lab.wait_until("a node booted again", lambda: any(rollout.lab.boot_id(i) not in (None, before[i]) for i in rollout.nodes), 600)
-    first = wait_stopped(rollout, "halted")
+    booted = rollout.lab.wait_until(
+        "a node booted again", lambda: {i: boot for i, boot in boots(rollout).items() if boot not in (None, before[i])}, 600)
+    first = wait_node_of_token(rollout, "halted")
     wait_back(rollout, first, before)
     assert {i for i in rollout.nodes if rollout.lab.boot_id(i) != before[i]} == {first}, "no other node has rebooted"
     rollout.lab.wait_until("all nodes are back in service", lambda: rollout.in_standby() == [] and rollout.active()["logger"][0] == 3, 240)
     assert rollout.wait_ended(first)["verdict"] == "node-down"
     assert rollout.inside[first].patches() == []
     assert rollout.status(first)["quarantined"] != []
-    return first
+    return first, {**before, **booted}
 
 
 def continue_with_a_good_patch(rollout, first: int) -> None:
@@ -120,9 +123,10 @@ def continue_with_a_good_patch(rollout, first: int) -> None:
 
 
 def test_a_panic_in_the_load_halts_the_rollout_until_resume(rollout):
-    first = panic_in_the_load(rollout)
+    first, after_the_reset = panic_in_the_load(rollout)
     assert set(fenced(rollout)) == {f"node{first}"}
     continue_with_a_good_patch(rollout, first)
+    assert boots(rollout) == after_the_reset, "no node was reset a second time"
 
 
 def test_a_node_that_panics_after_its_run_does_not_load_the_patch_at_boot_again(rollout):
@@ -142,6 +146,8 @@ def test_a_node_that_panics_after_its_run_does_not_load_the_patch_at_boot_again(
 
 def test_without_a_fence_device_sbd_fences_the_node(rollout):
     rollout.use_sbd()
-    first = panic_in_the_load(rollout)
+    rollout.delay_sbd_at_boot()
+    first, after_the_reset = panic_in_the_load(rollout)
     assert fenced(rollout) == [], "the fence device got no request"
     continue_with_a_good_patch(rollout, first)
+    assert boots(rollout) == after_the_reset, "no node was reset a second time"
