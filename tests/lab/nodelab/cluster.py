@@ -11,10 +11,6 @@ FENCE_DEVICE = "fencing"
 # our health check parks a node that was just patched.
 TOKEN = 10000
 
-# A short dc-deadtime makes the first start faster. But corosync can need longer than that to find the other nodes, and
-# with startup-fencing the DC would fence them. The lab removes both properties when all nodes have joined.
-FIRST_START = {"dc-deadtime": "5s", "startup-fencing": "false"}
-
 # The schema of the CIB for each release. With an older one, crm_mon and crm_simulate of trixie first convert the CIB,
 # which takes 0.2 s, and seconds on an emulated machine. New clusters have the newest schema.
 SCHEMAS = {"bullseye": "pacemaker-3.0", "bookworm": "pacemaker-3.9", "trixie": "pacemaker-4.0"}
@@ -38,15 +34,17 @@ def corosync_conf(nodes: int, token_ms: int, totem: tuple = (), sections: tuple 
 
 
 def initial_cib(nodes: int, releases: list, fenced: bool = True, remotes: int = 0) -> str:
-    """Written before the first start. Without it, three nodes wait 20 s for a DC and have no fencing at first."""
+    """Written before the first start. Without it, the nodes have no fencing at first.
+
+    Do not shorten dc-deadtime to save time. corosync needs about 5 s to find the other nodes, and each node would
+    become a DC before that."""
     names = " ".join(node_name(i) for i in range(1, nodes + remotes + 1))
     properties = {
         "stonith-enabled": "true" if fenced else "false",
         "stonith-timeout": "120s",
         "cluster-delay": "120s",
-        # With a short dc-deadtime, a node of a newer release may become the DC before the older ones have joined. It
-        # would refuse them, and their Pacemaker would stay down.
-        **(FIRST_START if len(set(releases)) == 1 else {}),
+        # A node may boot late on a busy machine. The lab removes this when all nodes have joined.
+        "startup-fencing": "false",
         # Otherwise the cluster runs only one action at a time if this machine is busy, for example with other labs.
         "load-threshold": "10000%",
         "cluster-name": "lab",

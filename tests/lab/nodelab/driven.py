@@ -237,8 +237,7 @@ class Driven(ABC):
 
     def _wait_for_all_nodes(self, timeout: float) -> None:
         self.wait_until("the nodes form a cluster", self._formed, timeout)
-        for name in cluster.FIRST_START:
-            self.on(1, ["crm_attribute", "--type", "crm_config", "--name", name, "--delete"])
+        self.on(1, ["crm_attribute", "--type", "crm_config", "--name", "startup-fencing", "--delete"])
 
     def _formed(self) -> bool:
         mon = self.crm_mon()
