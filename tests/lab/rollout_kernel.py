@@ -78,14 +78,15 @@ class KernelRollout(Rollout):
         self.settle()
 
     def delay_sbd_at_boot(self) -> None:
-        """Makes sbd, and with it Pacemaker, wait for two watchdog timeouts at its next start.
+        """Makes sbd, and with it Pacemaker, wait at its next start until the cluster has fenced the node.
 
         Otherwise a machine that crashed joins again before stonith-watchdog-timeout is over. It then learns that it was
         fenced, its Pacemaker stops, and sbd resets it a second time."""
+        seconds = 330  # More than corosync's token (10 s) and consensus (12 s), and stonith-watchdog-timeout (300 s).
         for index in self.nodes:
-            self.lab.on(index, """
+            self.lab.on(index, f"""
                 set -e
-                echo SBD_DELAY_START=yes >>/etc/default/sbd
+                echo SBD_DELAY_START={seconds} >>/etc/default/sbd
                 mkdir -p /etc/systemd/system/sbd.service.d
                 printf '[Service]\\nTimeoutStartSec=600\\n' >/etc/systemd/system/sbd.service.d/delay.conf
                 sync""", timeout=120)
