@@ -78,7 +78,7 @@ class KernelRollout(Rollout):
         self.settle()
 
     def delay_sbd_at_boot(self) -> None:
-        """Makes sbd, and with it Pacemaker, wait at its next start until the cluster has fenced the node.
+        """Delays the next start of sbd, and with it of Pacemaker, for longer than the cluster needs to fence a node.
 
         Otherwise a machine that crashed joins again before stonith-watchdog-timeout is over. It then learns that it was
         fenced, its Pacemaker stops, and sbd resets it a second time."""
