@@ -28,14 +28,19 @@ pcs constraint colocation add writer-clone with storage-clone
 """
 
 
+def with_slow_starts(script: str) -> str:
+    """Gives each start 300 s. In an emulated machine, LVM-activate needs 40 s, and more than 90 s if it is busy."""
+    return re.sub(r"op start timeout=\S+", "op start timeout=300s", script)
+
+
 class SharedRollout(KernelRollout):
     """Like KernelRollout, but the nodes share storage."""
 
     def define_storage(self, release: str) -> None:
-        """Types the commands of the page in their order."""
+        """Types the commands of the page in their order, with longer timeouts for the starts."""
         locking, storage, _ = documents.programs("gfs2.md")
         self.lab.on(1, f"mkfs.gfs2 -O -K -p lock_dlm -t lab:other -j 3 -J 32 {OTHER}", timeout=240)
-        self.pcs(release, locking)
+        self.pcs(release, with_slow_starts(locking))
         self.lab.wait_until("lvmlockd is started on all nodes", lambda: self.active()["lvmlockd"][0] == 3, 300)
         # A resource also counts as active while it starts.
         self.lab.wait_until("the cluster is idle", self.lab.idle, 180)
@@ -43,7 +48,7 @@ class SharedRollout(KernelRollout):
             for placeholder, meaning in (("/dev/sdb", "/dev/vdc"), ("CLUSTER", "lab"), ("-j 3", "-O -K -j 3 -J 32")):
                 command = command.replace(placeholder, meaning)
             self.lab.on(1, command, timeout=240)
-        self.pcs(release, storage + WRITER)
+        self.pcs(release, with_slow_starts(storage + WRITER))
         self.wait_writing(400)
 
     def pcs(self, release: str, script: str) -> None:
