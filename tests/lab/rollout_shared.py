@@ -22,25 +22,28 @@ OTHER, OTHER_POINT = "/dev/vdd", "/mnt"
 
 WRITER = f"""
 pcs resource create writer ocf:heartbeat:anything binfile=/usr/lib/kernlab/writer cmdline_options={POINT} pidfile=/run/kernlab-writer.pid user=root \\
-    op start timeout=90s op stop timeout=90s op monitor interval=20s timeout=90s clone interleave=true
+    op start timeout=90s op stop timeout=90s op monitor interval=120s timeout=90s clone interleave=true
 pcs constraint order start storage-clone then writer-clone
 pcs constraint colocation add writer-clone with storage-clone
 """
 
 
-def with_slow_starts(script: str) -> str:
-    """Gives each start 300 s. In an emulated machine, LVM-activate needs 40 s, and more than 90 s if it is busy."""
-    return re.sub(r"op start timeout=\S+", "op start timeout=300s", script)
+def for_slow_machines(script: str) -> str:
+    """Changes the operations in pcs commands, because emulated machines are five to ten times slower than real ones."""
+    # LVM-activate needs 40 s, and more than 90 s if the machine is busy.
+    script = re.sub(r"op start timeout=\S+", "op start timeout=300s", script)
+    # With the usual intervals, the idle cluster uses more than one of two processors.
+    return re.sub(r"(create (?:lvmlockd|volume|data) .*?op monitor interval=)\S+", r"\g<1>120s", script, flags=re.S)
 
 
 class SharedRollout(KernelRollout):
     """Like KernelRollout, but the nodes share storage."""
 
     def define_storage(self, release: str) -> None:
-        """Types the commands of the page in their order, with longer timeouts for the starts."""
+        """Types the commands of the page in their order, with the changes for slow machines."""
         locking, storage, _ = documents.programs("gfs2.md")
         self.lab.on(1, f"mkfs.gfs2 -O -K -p lock_dlm -t lab:other -j 3 -J 32 {OTHER}", timeout=240)
-        self.pcs(release, with_slow_starts(locking))
+        self.pcs(release, for_slow_machines(locking))
         self.lab.wait_until("lvmlockd is started on all nodes", lambda: self.active()["lvmlockd"][0] == 3, 300)
         # A resource also counts as active while it starts.
         self.lab.wait_until("the cluster is idle", self.lab.idle, 180)
@@ -48,7 +51,7 @@ class SharedRollout(KernelRollout):
             for placeholder, meaning in (("/dev/sdb", "/dev/vdc"), ("CLUSTER", "lab"), ("-j 3", "-O -K -j 3 -J 32")):
                 command = command.replace(placeholder, meaning)
             self.lab.on(1, command, timeout=240)
-        self.pcs(release, with_slow_starts(storage + WRITER))
+        self.pcs(release, for_slow_machines(storage + WRITER))
         self.wait_writing(400)
 
     def pcs(self, release: str, script: str) -> None:
