@@ -16,7 +16,7 @@ DEVICES = ("virtio_pci", "virtio_blk", "virtio_net", "virtio_console", "ext4", "
 
 # After a panic the machine hangs, which is the kernel's default, and the cluster must notice it. IPv6 is off: a machine
 # receives its own packets back, and IPv6 would take them for another machine with the same address. SELinux allows
-# everything until kernlab-selinux.service loads a policy. The other arguments save time. Above all norandmaps does:
+# everything until kernlab-selinux.service loads a policy. The other arguments save time. Without norandmaps,
 # QEMU translates a program and its libraries again for each new address at which they are loaded.
 ARGUMENTS = ("console=ttyS0 panic=0 loglevel=5 net.ifnames=0 mitigations=off tsc=reliable audit=0 norandmaps "
              "random.trust_cpu=on init_on_alloc=0 ipv6.disable=1 security=selinux selinux=1 systemd.show_status=0")
