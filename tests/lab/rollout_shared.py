@@ -17,11 +17,12 @@ from rollout_kernel import KernelRollout
 
 POINT = "/srv/data"
 NOTES = "/var/log/kernlab-writer"
+WRITER_PID = "/run/kernlab-writer.pid"
 # A second file system that the cluster does not manage. Tests mount it by hand.
 OTHER, OTHER_POINT = "/dev/vdd", "/mnt"
 
 WRITER = f"""
-pcs resource create writer ocf:heartbeat:anything binfile=/usr/lib/kernlab/writer cmdline_options={POINT} pidfile=/run/kernlab-writer.pid user=root \\
+pcs resource create writer ocf:heartbeat:anything binfile=/usr/lib/kernlab/writer cmdline_options={POINT} pidfile={WRITER_PID} user=root \\
     op start timeout=90s op stop timeout=90s op monitor interval=120s timeout=90s clone interleave=true
 pcs constraint order start storage-clone then writer-clone
 pcs constraint colocation add writer-clone with storage-clone

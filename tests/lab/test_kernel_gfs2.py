@@ -5,6 +5,7 @@ do not include shared disks, so each test must leave a working cluster to the ne
 
 import json
 import os
+import re
 import time
 
 import pytest
@@ -13,12 +14,21 @@ from kernlab import KernLab
 from nodelab import held
 from nodelab.errors import LabError
 from rollout import Observer
-from rollout_shared import OTHER, OTHER_POINT, SharedRollout
+from rollout_shared import OTHER, OTHER_POINT, WRITER_PID, SharedRollout
 from test_check import check
 from test_kernel_rollout import boots, fenced, wait_back
 
 RELEASE = os.environ.get("PCMK_KPATCH_GFS2_RELEASE") or "bookworm"
 UNMANAGED = "no cluster resource on node2 manages it"
+MOUNT = f"mount -t gfs2 {OTHER} {OTHER_POINT}"
+# The worker is paused until dlm_controld has refused to stop.
+MOUNT_UNNOTICED = f"""
+since=$(date +%s)
+systemctl kill --kill-who=main --signal=STOP pcmk-kpatch-run.service
+{MOUNT}
+until journalctl --identifier=dlm_controld --since=@$since | grep -q 'shutdown ignored'; do sleep 2; done
+systemctl kill --kill-who=main --signal=CONT pcmk-kpatch-run.service
+"""
 
 
 @pytest.fixture(scope="module")
@@ -34,6 +44,7 @@ def rollout():
 
 @pytest.fixture(autouse=True)
 def whole(rollout):
+    assert not rollout.token().startswith(("halted", "parked")), "an earlier test has left the rollout stopped"
     rollout.fenced_before = len(rollout.lab.fences())
     rollout.wait_writing()
     yield
@@ -49,11 +60,20 @@ def clocks(rollout) -> dict:
 
 
 def mount(rollout, index: int) -> None:
-    rollout.lab.on(index, f"mount -t gfs2 {OTHER} {OTHER_POINT}", timeout=120)
+    rollout.lab.on(index, MOUNT, timeout=120)
 
 
 def umount(rollout, index: int) -> None:
     rollout.lab.on(index, f"umount {OTHER_POINT}", timeout=120)
+
+
+def wait_until_patched(rollout, index: int, timeout: float) -> None:
+    """Waits until the node is patched, and the token is free. Fails at once if the rollout halts."""
+    def is_done() -> bool:
+        is_patched, token = rollout.patched(index), rollout.token()
+        assert not token.startswith("halted"), token
+        return is_patched and token == "free"
+    rollout.lab.wait_until(f"node{index} is patched", is_done, timeout, interval=10)
 
 
 def test_it_is_defined_as_check_wants_it(rollout):
@@ -108,7 +128,7 @@ def test_a_file_system_mounted_by_hand_prevents_a_run(rollout):
         rollout.lab.wait_until("the token is free", lambda: rollout.token() == "free", 240)
     finally:
         umount(rollout, 2)
-    rollout.lab.wait_until("node2 is patched after the unmount", lambda: rollout.patched(2) and rollout.token() == "free", 600)
+    wait_until_patched(rollout, 2, 600)
     assert fenced(rollout) == []
 
 
@@ -128,19 +148,33 @@ def test_a_file_system_mounted_just_before_the_standby_is_noticed(rollout):
     finally:
         rollout.change(gate_command="")
         umount(rollout, 2)
-    rollout.lab.wait_until("node2 is patched after the unmount", lambda: rollout.patched(2) and rollout.token() == "free", 600)
+    wait_until_patched(rollout, 2, 600)
     assert fenced(rollout) == []
 
 
-def test_a_file_system_mounted_during_the_drain_ends_it_without_a_fence(rollout):
-    lab, before, refused = rollout.lab, boots(rollout), refusals(rollout)
-    rollout.install("later1", [2])
-    rollout.wait_phase(2, "drain", timeout=600)
-    mount(rollout, 2)
-    lab.wait_until("the run reports the new mount", lambda: "dlm.unmanaged" in str(rollout.status(2)) or refusals(rollout) > refused, 240)
-    # Do what the run's message says.
-    lab.on(2, f"umount {OTHER_POINT}; ! pgrep -x dlm_controld || grep -q . /sys/kernel/dlm/*/nodir || killall -TERM dlm_controld; true", timeout=120)
-    lab.wait_until("node2 is patched after the unmount", lambda: rollout.patched(2) and rollout.token() == "free", 900)
+def run_during_drain(rollout, patch: str, script: str) -> None:
+    """Installs the patch on node2, and runs the script there as soon as the drain has stopped the writer.
+
+    The node itself waits for that. If the test asked from outside, the storage might be stopped before it answers."""
+    writer = rollout.lab.on(2, ["cat", WRITER_PID]).stdout.strip()
+    rollout.install(patch, [2])
+    rollout.lab.on(2, f"set -e; tail --follow --sleep-interval=0.2 --pid={writer} /dev/null; {script}", timeout=600)
+
+
+@pytest.mark.parametrize("patch, script", [("later1", MOUNT), ("later2", MOUNT_UNNOTICED)],
+                         ids=["noticed-at-once", "noticed-when-dlm-stops"])
+def test_a_file_system_mounted_during_the_drain_ends_it_without_a_fence(rollout, patch, script):
+    lab, before, journal_length = rollout.lab, boots(rollout), len(rollout.journal(2))
+    run_during_drain(rollout, patch, script)
+    advice = lab.wait_until(
+        "the run says what to do",
+        lambda: re.search("When the lockspace is gone, run: (.*)", rollout.journal(2)[journal_length:]), 240)
+    umount(rollout, 2)
+    typed = lab.on(2, advice[1], check=False, timeout=120)
+    print(f"exit code {typed.exit_code}: {advice[1]}")
+    if script == MOUNT_UNNOTICED:
+        assert typed.ok, typed
+    wait_until_patched(rollout, 2, 900)
     assert fenced(rollout) == [] and boots(rollout) == before
 
 
@@ -267,4 +301,4 @@ def test_a_lock_daemon_that_dies_in_the_drain_of_its_node(rollout):
     rollout.wait_writing(600)
     lab.on(2, ["pcmk-kpatch", "quarantine", "--clear"])
     rollout.resume()
-    lab.wait_until("node2 is patched", lambda: rollout.patched(2) and rollout.token() == "free", 600)
+    wait_until_patched(rollout, 2, 600)

@@ -78,7 +78,9 @@ public sealed class LockspaceTests
 
         story.UntilReported(story.A, "returns to service");
         Assert.That(
-            story.A.Worker.LastMessage, Does.Contain($"umount /mnt/{name}").And.Contain("killall -TERM dlm_controld"));
+            story.A.Worker.LastMessage,
+            Does.Contain($"umount /mnt/{name}")
+                .And.EndWith("pgrep -f '/controld stop$' && killall -TERM dlm_controld"));
         story.Until(() => !story.InOurStandby(story.A), "its standby is gone");
         story.World.Cluster.Resources.WillNotStop.Clear();
         story.UntilFirstRunEnded();
