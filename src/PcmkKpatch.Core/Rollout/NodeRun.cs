@@ -147,8 +147,14 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private StepResult ContinueAfterReboot(Run before)
     {
         var cause = FindBootCause(before);
-        // Health values of another boot cannot be compared with those of this one.
-        var run = before with { Boot = ports.Host.BootId, IsShutDown = false, HealthBaseline = null };
+        // Health values of another boot cannot be compared with those of this one. Its lockspaces are gone, too.
+        var run = before with
+        {
+            Boot = ports.Host.BootId,
+            IsShutDown = false,
+            HealthBaseline = null,
+            FenceWarning = null,
+        };
         var quarantined = QuarantineAfterBoot(run);
         // It only waited for its turn.
         if (run.Phase == Phase.Acquire)

@@ -115,6 +115,26 @@ public sealed class LockspaceTests
     }
 
     [Test]
+    public void after_a_crash_the_run_no_longer_asks_you_to_unmount_the_file_system()
+    {
+        var story = new Story(Shared());
+        story.World.Cluster.Resources.WillNotStop.Add(SimResources.FileSystem);
+        story.OnlyPatch(story.A).UntilPhase(story.A, Phase.Drain);
+        var active = story.A.Running.Count;
+        story.Until(() => story.A.Running.Count < active, "its resources are stopping");
+        story.World.Admin.Mount(story.A);
+        story.UntilReported(story.A, "returns to service");
+
+        story.A.PowerOff("power cut");
+        story.World.Cluster.Resources.WillNotStop.Clear();
+        story.A.Worker.Messages.Clear();
+        story.UntilFirstRunEnded();
+
+        Assert.That(story.A.Worker.Messages, Has.None.Contain("killall"));
+        story.ExpectEnd(Verdict.NodeDown, TokenState.Halted);
+    }
+
+    [Test]
     public void without_a_drain_a_shared_file_system_prevents_the_load_unless_gates_allows_it()
     {
         var story = new Story(Shared(Timing.Policy with { Drain = DrainMode.None }));
