@@ -12,7 +12,6 @@ import pytest
 
 from kernlab import KernLab
 from nodelab import held
-from nodelab.errors import LabError
 from rollout import Observer
 from rollout_shared import OTHER, OTHER_POINT, WRITER_PID, SharedRollout
 from test_check import check
@@ -182,9 +181,10 @@ def forget(rollout) -> None:
     """Removes all live patches from all kernels and disks, so that a test can install any patch."""
     for index, inside in rollout.inside.items():
         rollout.lab.on(index, "rm -f /usr/lib/kpatch/*/* /var/lib/kpatch/*/*")
+        # The kernel allows only one transition at a time.
         for name in inside.patches():
             rollout.lab.on(index, f"echo 0 >/sys/kernel/livepatch/{name}/enabled")
-        rollout.lab.wait_until("the patches are gone", lambda: inside.patches() == [], 60)
+            rollout.lab.wait_until(f"{name} is gone", lambda: name not in inside.patches(), 60)
         rollout.lab.on(index, "for module in $(ls -d /sys/module/kpatch_*); do rmmod ${module##*/}; done")
 
 
@@ -289,12 +289,7 @@ def test_a_lock_daemon_that_dies_in_the_drain_of_its_node(rollout):
     lab, before = rollout.lab, boots(rollout)
     forget(rollout)
     rollout.settle()
-    rollout.install("first", [2])
-    rollout.wait_phase(2, "drain", timeout=600)
-    try:
-        lab.on(2, "killall -9 dlm_controld", check=False)
-    except LabError:
-        pass
+    run_during_drain(rollout, "first", "killall -9 dlm_controld")
     wait_back(rollout, 2, before)
     assert set(fenced(rollout)) == {"node2"}
     assert halting(rollout, 2)["verdict"] == "node-down" and rollout.in_standby() == []
