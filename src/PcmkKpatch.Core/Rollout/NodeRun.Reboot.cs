@@ -106,13 +106,14 @@ public sealed partial class NodeRun
 
     private StepResult ContinueWithNewKernel(Run run, KernelView kernel, ClusterView view)
     {
-        var patch = FindPatchForNewKernel(run, kernel, view);
+        var obstacle = FindWhyNoPatchIsLoaded(run, kernel, view);
+        var patch = obstacle is null ? run.NewKernel!.Patch : null;
         // The load may crash the node. When a kernel has started for the first time, kdump builds an initramfs for it.
         if (patch is not null && !IsOverdue(run) && ports.Host.IsKdumpStarting())
             return StepResult.Wait(run, s_idlePoll, $"{run.Node} runs {kernel.Release}, but kdump is not ready yet");
         // What has gone wrong since the boot counts, unless it was the same before the reboot.
         var before = run.HealthBaseline;
-        return GoToNext(run with
+        var next = GoToNext(run with
         {
             Patch = patch,
             PatchBaseline = FindPatchesInForce(kernel),
@@ -122,19 +123,22 @@ public sealed partial class NodeRun
                 Taint = before?.Taint ?? kernel.Taint,
             },
         });
+        return obstacle is null ? next : next with { Message = $"this run loads no patch: {obstacle}" };
     }
 
-    // If the patch cannot be loaded now, the node returns without it. The next run says why, and what to do.
-    private PatchModule? FindPatchForNewKernel(Run run, KernelView kernel, ClusterView view)
+    // Null if the patch can be loaded now. Otherwise the node returns without it, and the next run tries again.
+    private string? FindWhyNoPatchIsLoaded(Run run, KernelView kernel, ClusterView view)
     {
-        if (run.NewKernel!.Patch is not { } patch
-            || PatchStates.Check(new PatchChoice.Found(patch), kernel) is not (PatchState.Due or PatchState.InForce)
-            || FindReasonToReturn(run, view) is not null)
-            return null;
+        if (run.NewKernel!.Patch is not { } patch)
+            return $"no usable patch for {kernel.Release} was found before the reboot";
+        if (PatchStates.Check(new PatchChoice.Found(patch), kernel) == PatchState.NewerInForce)
+            return $"a newer patch than {patch.Name} is in force";
+        if (FindReasonToReturn(run, view) is { } end)
+            return end.Reason;
         var preflight = PreflightOf(run with { Patch = patch, NewKernel = null }, kernel) with { Cluster = view };
         var levels = preflight.Levels;
-        var isRefused = preflight.Find(Scope.Patch, Stage.Gate).Any(issue => levels.LevelOf(issue) == GateLevel.Refuse);
-        return isRefused ? null : patch;
+        var issues = preflight.Find(Scope.Patch, Stage.Gate);
+        return issues.FirstOrDefault(issue => levels.LevelOf(issue) == GateLevel.Refuse)?.ToString();
     }
 
     /// <summary>
