@@ -221,6 +221,8 @@ class Driven(ABC):
                 "errors before the last boot": "journalctl -b -1 --no-pager -n 20 -o short-precise -p err",
                 "journal": f"journalctl -b --no-pager -n {lines} -o short-precise "
                            "-u corosync -u pacemaker -u 'pcmk-kpatch*' -u 'kpatch*' -u lab-kernel",
+                # In the journal above, Pacemaker's lines hide the earlier phases of a run.
+                "worker": "journalctl --no-pager -n 60 -o short-precise -u pcmk-kpatch-run",
             }.items():
                 try:
                     result = self.on(index, command, check=False, timeout=30)
