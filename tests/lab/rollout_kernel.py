@@ -72,7 +72,7 @@ class KernelRollout(Rollout):
                 lab.on(index, f"systemctl {action}", timeout=300)
         lab.wait_until("all nodes are online again", lambda: all(lab.online(i) for i in self.nodes), 300)
         assert all(lab.on(i, ["systemctl", "is-active", "sbd"], check=False).ok for i in self.nodes)
-        # The device must be stopped first. For the new property, the fencer reads the metadata of fence_watchdog. Before
+        # Stop the fence device first. When stonith-watchdog-timeout is set, the fencer runs fence_watchdog. Before
         # Pacemaker 2.1.8, it loses the result of any action that ends meanwhile: see Pacemaker's commit ea77f7818f.
         lab.on(1, "cibadmin --delete --scope resources --xml-text '<primitive id=\"fencing\"/>'", timeout=120)
         self.settle()

@@ -126,7 +126,7 @@ public sealed partial class NodeRun
         return obstacle is null ? next : next with { Message = $"this run loads no patch: {obstacle}" };
     }
 
-    // Null if the patch can be loaded now. Otherwise the node returns without it, and the next run tries again.
+    // Null if the patch can be loaded now. Otherwise the node returns without it.
     private string? FindWhyNoPatchIsLoaded(Run run, KernelView kernel, ClusterView view)
     {
         if (run.NewKernel!.Patch is not { } patch)

@@ -147,12 +147,13 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private StepResult ContinueAfterReboot(Run before)
     {
         var cause = FindBootCause(before);
-        // Health values of another boot cannot be compared with those of this one. Its lockspaces are gone, too.
+        // Health values of another boot cannot be compared with those of this one.
         var run = before with
         {
             Boot = ports.Host.BootId,
             IsShutDown = false,
             HealthBaseline = null,
+            // The boot has removed the lockspace that the warning was about.
             FenceWarning = null,
         };
         var quarantined = QuarantineAfterBoot(run);

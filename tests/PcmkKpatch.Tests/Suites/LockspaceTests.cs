@@ -18,6 +18,16 @@ public sealed class LockspaceTests
         Gates = "dlm.drain=warn",
     };
 
+    private static string MountDuringDrain(Story story)
+    {
+        // The lock daemon does not stop before the file system.
+        story.World.Cluster.Resources.WillNotStop.Add(SimResources.FileSystem);
+        story.OnlyPatch(story.A).UntilPhase(story.A, Phase.Drain);
+        var active = story.A.Running.Count;
+        story.Until(() => story.A.Running.Count < active, "its resources are stopping");
+        return story.World.Admin.Mount(story.A)!;
+    }
+
     [Test]
     public void a_cluster_with_a_shared_file_system_is_patched()
     {
@@ -69,12 +79,7 @@ public sealed class LockspaceTests
     public void a_file_system_mounted_by_hand_during_the_drain_ends_it_and_a_warning_is_sent()
     {
         var story = new Story(Shared());
-        // The lock daemon does not stop before the file system.
-        story.World.Cluster.Resources.WillNotStop.Add(SimResources.FileSystem);
-        story.OnlyPatch(story.A).UntilPhase(story.A, Phase.Drain);
-        var active = story.A.Running.Count;
-        story.Until(() => story.A.Running.Count < active, "its resources are stopping");
-        var name = story.World.Admin.Mount(story.A)!;
+        var name = MountDuringDrain(story);
 
         story.UntilReported(story.A, "returns to service");
         Assert.That(
@@ -118,11 +123,7 @@ public sealed class LockspaceTests
     public void after_a_crash_the_run_no_longer_asks_you_to_unmount_the_file_system()
     {
         var story = new Story(Shared());
-        story.World.Cluster.Resources.WillNotStop.Add(SimResources.FileSystem);
-        story.OnlyPatch(story.A).UntilPhase(story.A, Phase.Drain);
-        var active = story.A.Running.Count;
-        story.Until(() => story.A.Running.Count < active, "its resources are stopping");
-        story.World.Admin.Mount(story.A);
+        MountDuringDrain(story);
         story.UntilReported(story.A, "returns to service");
 
         story.A.PowerOff("power cut");
