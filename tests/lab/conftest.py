@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from nodelab import Lab, LabError, held
+from nodelab import Lab, held
 from nodelab.driven import Driven
 from rollout import Rollout
 
@@ -54,24 +54,15 @@ def pytest_runtest_logreport(report):
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
-    """Adds a diagnosis of the lab to a failed test, because its nodes are removed afterwards.
-
-    The error of a wait that timed out already has one."""
+    """Adds a diagnosis of the lab to a failed test, because its nodes are removed afterwards."""
     report = (yield).get_result()
-    if report.when != "call" or not report.failed or "--- keeper" in str(call.excinfo.value):
+    if report.when != "call" or not report.failed:
         return
     for value in item.funcargs.values():
         lab = value if isinstance(value, Driven) else getattr(value, "lab", None)
         if isinstance(lab, Driven):
-            report.sections.append(("lab", _diagnosis(lab)))
+            report.sections.append(("lab", lab.explain(call.excinfo.value)))
             return
-
-
-def _diagnosis(lab: Driven) -> str:
-    try:
-        return lab.diagnosis()
-    except (LabError, OSError) as error:
-        return f"no diagnosis: {error}"
 
 
 @pytest.fixture(scope="session")

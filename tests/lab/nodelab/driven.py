@@ -210,6 +210,13 @@ class Driven(ABC):
             # A tool in an emulated machine may take seconds. If this asked all the time, what it waits for would be slower.
             time.sleep(interval or max(self.looks_every, min(4 * (time.monotonic() - began), 10)))
 
+    def explain(self, failure: BaseException) -> str:
+        """The diagnosis for a failure. Empty if the failure already has one, like a wait that timed out."""
+        try:
+            return "" if "--- fences" in str(failure) else self.diagnosis()
+        except (LabError, OSError) as error:
+            return f"no diagnosis: {error}"
+
     def diagnosis(self, lines: int = 25) -> str:
         parts = []
         for index in self.running():
@@ -278,6 +285,10 @@ def held(lab: Driven):
     lab.hold()
     try:
         yield lab
+    except Exception as failure:
+        # The set-up of a fixture failed, or a test with a lab of its own. When pytest reports that, the nodes are gone.
+        print(lab.explain(failure))
+        raise
     finally:
         if not os.environ.get("PCMK_KPATCH_LAB_KEEP"):
             lab.down()
