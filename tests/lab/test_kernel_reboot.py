@@ -37,14 +37,22 @@ class RebootRollout(KernelRollout):
         variables = self.lab.on(index, ["grub-editenv", "-", "list"]).stdout
         return re.search(r"^saved_entry=.*>gnulinux-(.*)-advanced-", variables, re.M).group(1)
 
-    def choose(self, kernel: str, *nodes: int) -> None:
-        """Makes a kernel the default, as its installation can do. The agent would notice that within an hour."""
-        for index in nodes:
+    def choose(self, kernel: str) -> None:
+        """Makes a kernel the default on all nodes, as its installation can do."""
+        for index in self.nodes:
             menu = self.lab.on(index, ["cat", "/boot/grub/grub.cfg"]).stdout
             disk = re.search(r"'gnulinux-advanced-([^']+)'", menu).group(1)
             self.lab.on(index, ["grub-set-default", f"gnulinux-advanced-{disk}>gnulinux-{kernel}-advanced-{disk}"])
-        for index in nodes:
+
+    def start(self) -> None:
+        """Makes the reboot into the new kernel due on all nodes."""
+        # Without the hold, a node could reboot while one of these commands still runs on it.
+        self.lab.on(1, ["pcmk-kpatch", "hold", "--all"], timeout=120)
+        self.choose(self.new)
+        # The agent may only notice the new default after an hour.
+        for index in self.nodes:
             self.lab.on(index, ["pcmk-kpatch", "self-check"], timeout=300)
+        self.lab.on(1, ["pcmk-kpatch", "hold", "--clear", "--all"], timeout=120)
 
     def patch_old_kernel(self, modules: KernelModules) -> None:
         """Rolls out a live patch for the old kernel, which has none yet."""
@@ -60,7 +68,7 @@ class RebootRollout(KernelRollout):
         for other in self.nodes:
             if other != index:
                 self.lab.on(1, ["pcmk-kpatch", "hold", f"node{other}"], timeout=120)
-        self.choose(self.new, *self.nodes)
+        self.start()
 
     def allow_others(self, index: int) -> None:
         """After start_only(): the other nodes are due, too. Only the token makes them wait now."""
@@ -94,7 +102,7 @@ def cluster(nodes: int):
         rollout = RebootRollout(lab)
         for index in rollout.nodes:
             lab.on(index, ["update-grub"], timeout=600)
-        rollout.choose(rollout.old, *rollout.nodes)
+        rollout.choose(rollout.old)
         rollout.define_at_once(soak="5s", probation="0", reboot="yes", retry_delay="1s")
         yield rollout
 
@@ -125,7 +133,7 @@ def rollout(defined):
 def start_new_kernels(rollout):
     with Observer(rollout, interval=3) as observer:
         rollout.install("first")
-        rollout.choose(rollout.new, *rollout.nodes)
+        rollout.start()
         rollout.lab.wait_until("all nodes run the new kernel with its patch", rollout.is_done, 3600)
     rollout.wait_in_service()
     assert observer.violations == [] and set(observer.holders) == {f"node{i}" for i in rollout.nodes}
