@@ -2,6 +2,7 @@
 
 The nodes' kernel is simulated. A stand-in for grubby chooses its release, and a unit applies that at boot."""
 
+import json
 import os
 
 import pytest
@@ -72,6 +73,8 @@ def test_all_nodes_get_the_new_kernel_and_its_patch_with_one_drain_each(rollout)
     lab = rollout.lab
     before, boots = rollout.active(), {i: boot_id(lab, i) for i in rollout.nodes}
     rollout.module = lab.module("kpatch-5_14_0-427_13_1-1-1.ko", where=f"usr/lib/kpatch/{NEW}", vermagic=NEW)
+    # Only the status says that a ticket is granted, and no probe can find that out again.
+    lab.on(1, ["crm_ticket", "--ticket", "site", "--grant", "--force"])
     start_next(rollout, NEW)
     with Observer(rollout) as observer:
         rollout.change(reboot="yes")
@@ -80,6 +83,10 @@ def test_all_nodes_get_the_new_kernel_and_its_patch_with_one_drain_each(rollout)
     assert all(boot_id(lab, i) != boots[i] for i in rollout.nodes)
     assert lab.fences() == [] and observer.violations == []
     assert rollout.active() == before
+    tickets = {ticket.get("id"): ticket.get("status") for ticket in lab.crm_mon().iter("ticket")}
+    assert tickets == {"site": "granted"}, "the empty status of a joining node has replaced that of the cluster"
+    (reported,) = json.loads(lab.on(1, ["pcmk-kpatch", "report", "--json"]).stdout)["rollouts"]
+    assert [run["verdict"] for run in reported["runs"] if run["verdict"] != "refused"] == ["patched"] * 3
 
 
 def test_a_node_that_starts_its_old_kernel_halts_the_rollout(rollout):

@@ -222,6 +222,21 @@ internal static class CibAdmin
     public static void LiftKeepOff(string id) =>
         Tool.Run(Name, ["--delete", "-o", "constraints", "--xml-text", $"<rsc_location id=\"{id}\"/>"]);
 
+    /// <summary>
+    /// Raises num_updates, the last part of the CIB's version. Each change of the configuration resets it to 0. A node
+    /// that starts also counts from 0, and has about 15 updates when it joins. If that is more than the cluster has,
+    /// its nearly empty status counts as the newer one: cib_process_replace() in lib/cib/cib_ops.c.
+    /// </summary>
+    public static void BumpVersion()
+    {
+        const string Updates = "10000";
+        string[] arguments =
+            ["--modify", "--xpath", $"/cib[@num_updates<{Updates}]", "--xml-text", $"<cib num_updates=\"{Updates}\"/>"];
+        var answer = Tool.TryRun(Name, arguments);
+        if (answer.ExitCode is not (0 or NoSuchObject))
+            throw Tool.Failed(Name, arguments, answer);
+    }
+
     private static string Escape(string text) => SecurityElement.Escape(text);
 
     // Returns false if cibadmin ended with the exit code "refused".

@@ -123,6 +123,8 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
         throw new ToolFailedException("crm_attribute", null, $"{matches}. None was deleted. Delete one: {command}");
     }
 
+    public void BumpCibVersion() => CibAdmin.BumpVersion();
+
     public IReadOnlyList<Downtime> ReadDowntimes(DateTimeOffset since) =>
         OperationHistory.ReadDowntimes(CibAdmin.Query().OpenText(), since);
 

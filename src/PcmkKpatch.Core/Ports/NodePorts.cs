@@ -36,6 +36,12 @@ public interface ICluster
     /// <summary>Ends the permanent standby of this node. The caller has made sure that it is ours.</summary>
     void ClearStandby();
 
+    /// <summary>
+    /// Makes the cluster's CIB newer than the one that this node will have after a reboot. A later change of the
+    /// configuration undoes that, unless the node has left by then.
+    /// </summary>
+    void BumpCibVersion();
+
     /// <summary>How long each resource was down that has moved to another node since then.</summary>
     IReadOnlyList<Downtime> ReadDowntimes(DateTimeOffset since);
 }

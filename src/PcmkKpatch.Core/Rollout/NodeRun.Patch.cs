@@ -318,6 +318,7 @@ public sealed partial class NodeRun
         // Up to version 256, systemd interrupts an update of packages. A node that reboots twice is no problem here.
         if (ports.Host.FindInhibitor() is { } inhibitor && inhibitor.Id == Catalogue.RebootInhibited.Id)
             return StepResult.Wait(run, s_idlePoll, inhibitor.Why);
+        ports.Cluster.BumpCibVersion();
         // You do not want a newer kernel that was installed meanwhile to start now. If the boot loader cannot start the
         // running one again, a reboot is still better than this kernel.
         var running = ports.Kernel.Read().Release;

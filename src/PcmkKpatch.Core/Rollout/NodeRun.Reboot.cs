@@ -21,6 +21,7 @@ public sealed partial class NodeRun
             return EndReboot(run, $"{run.Node} did not reboot within {Seconds(s_rebootTimeout)}");
         if (!SetRebootToken(run, isRebooting: true))
             return StepResult.Wait(run, s_readBack, "publishing that this node is about to reboot");
+        ports.Cluster.BumpCibVersion();
         // If the boot loader cannot try a kernel once, the new one is the default already. Ask twice, because the first
         // call may fail after it has made the change.
         if (planned.DefaultKernel == DefaultKernel.Old && !TryOnce(planned) && !TryOnce(planned))

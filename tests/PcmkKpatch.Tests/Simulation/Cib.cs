@@ -72,6 +72,7 @@ internal sealed class Cib
                 ParsedRequest = value.Rehearsal is { } request ? RehearsalRequest.Parse(request) : null;
             _configuration = value;
             Epoch++;
+            HasManyUpdates = false;
         }
     }
 
@@ -92,6 +93,9 @@ internal sealed class Cib
 
     /// <summary>Counts the changes of the configuration. When partitions merge, the highest count wins.</summary>
     public int Epoch { get; private set; }
+
+    /// <summary>Its num_updates is higher than that of any node that joins with the same epoch.</summary>
+    public bool HasManyUpdates { get; set; }
 
     /// <summary>Transient standby belongs to the status, which is never on disk.</summary>
     public Dictionary<string, string> Transient { get; private init; } = [];

@@ -76,6 +76,8 @@ internal sealed class SimPorts(World world, SimNode node)
         world.Cluster.WriteStandby(node, null);
     });
 
+    void ICluster.BumpCibVersion() => Call("Cluster.BumpCibVersion", () => world.Cluster.BumpCibVersion(node));
+
     Token? ITokenStore.Read() =>
         Call("Token.Read", () => world.Cluster.CibOf(node) is { Token: not null } cib ? cib.ParsedToken : null);
 

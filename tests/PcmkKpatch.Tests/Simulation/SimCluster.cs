@@ -171,6 +171,8 @@ internal sealed class SimCluster
             _world.After(due - _world.Now, Write);
     }
 
+    public void BumpCibVersion(SimNode node) => PartitionOf(node, "cibadmin").Cib.HasManyUpdates = true;
+
     public void AttributesChanged(SimNode node)
     {
         if (node.Partition is { } partition)

@@ -8,6 +8,8 @@ internal class ForwardingCluster(ICluster inner) : ICluster
 
     public virtual ClusterView Read(bool asksDc = true) => inner.Read(asksDc);
 
+    public void BumpCibVersion() => inner.BumpCibVersion();
+
     public virtual Standby ReadStandby() => inner.ReadStandby();
 
     public virtual void SetStandby() => inner.SetStandby();

@@ -10,6 +10,9 @@ internal sealed class RebootIsConfigured(World world) : Law(world)
     {
         if (node.IsChangingPackages)
             Violated($"{node} is rebooted while packages are changed");
+        // With faults, the administrator may have changed the configuration since the run raised the version.
+        if (node.Partition?.Cib.HasManyUpdates == false && World.Faults is NoFaults)
+            Violated($"{node} is rebooted, and its empty status may replace that of the cluster when it joins");
         if (node.Disk.Journal is { Phase: Phase.Reboot, Policy.Reboot: not KernelReboot.No } planned)
         {
             CheckPlanned(node, planned);
