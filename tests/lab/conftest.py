@@ -1,6 +1,7 @@
 """Fixtures for all tests: one lab of three nodes that is started once."""
 
 import os
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -74,9 +75,11 @@ def lab():
     PCMK_KPATCH_LAB_NAME  the name of the lab, so that two test runs can go on at the same time (default: pytest)
     PCMK_KPATCH_LAB_KEEP  keep the lab after the tests. To look at it: `lab status --name pytest`
     """
-    yield from brought_up(os.environ.get("PCMK_KPATCH_PRODUCT") or None)
+    with brought_up(os.environ.get("PCMK_KPATCH_PRODUCT") or None) as lab:
+        yield lab
 
 
+@contextmanager
 def brought_up(product, own: str = "", nodes: int = 3):
     """Starts a lab, and stops it after its last use. own: a suffix for its name, if a module needs a second lab."""
     with held(Lab(f"{os.environ.get('PCMK_KPATCH_LAB_NAME') or 'pytest'}{own}"[-12:])) as lab:

@@ -83,7 +83,7 @@ def why_not(text: str):
 
 @pytest.fixture(scope="module")
 def rollout():
-    for lab in brought_up(os.environ["PCMK_KPATCH_PRODUCT"], "docs"):
+    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], "docs") as lab:
         yield Rollout(lab)
 
 

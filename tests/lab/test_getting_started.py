@@ -35,7 +35,7 @@ class Reader:
 
 @pytest.mark.parametrize("nodes", [2, 3])
 def test_every_command_of_getting_started(nodes):
-    for lab in brought_up(os.environ["PCMK_KPATCH_PRODUCT"], f"start{nodes}", nodes):
+    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], f"start{nodes}", nodes) as lab:
         walk(Rollout(lab))
 
 

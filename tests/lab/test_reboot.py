@@ -44,7 +44,7 @@ WantedBy=sysinit.target
 
 @pytest.fixture(scope="module")
 def rollout():
-    for lab in brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="reboot"):
+    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="reboot") as lab:
         rollout = Rollout(lab)
         for index in rollout.nodes:
             lab.kernel(index, vermagic="lax")

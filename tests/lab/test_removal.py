@@ -14,7 +14,7 @@ from test_upgrade import install
 
 @pytest.fixture(scope="module")
 def rollout():
-    for lab in brought_up(None, own="rm"):
+    with brought_up(None, own="rm") as lab:
         rollout = Rollout(lab)
         for index in rollout.nodes:
             install(lab, index, "this")

@@ -16,7 +16,7 @@ README = Path(__file__).resolve().parent.parent.parent / "README.md"
 
 @pytest.fixture(scope="module")
 def rollout():
-    for lab in brought_up(os.environ["PCMK_KPATCH_PRODUCT"], "gone"):
+    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], "gone") as lab:
         yield Rollout(lab)
 
 

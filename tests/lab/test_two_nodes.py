@@ -11,7 +11,7 @@ from rollout import Rollout
 
 @pytest.fixture(scope="module")
 def rollout():
-    for lab in brought_up(os.environ["PCMK_KPATCH_PRODUCT"], nodes=2):
+    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], nodes=2) as lab:
         rollout = Rollout(lab)
         rollout.define(**PARAMETERS)
         yield rollout

@@ -17,7 +17,8 @@ PROGRAM = "/usr/libexec/pcmk-kpatch/pcmk-kpatch"
 
 @pytest.fixture(scope="module")
 def lab():
-    yield from brought_up(None)
+    with brought_up(None) as lab:
+        yield lab
 
 
 @pytest.fixture(scope="module")
