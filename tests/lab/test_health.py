@@ -102,3 +102,29 @@ def test_an_orderly_reboot_ends_the_probation(rollout):
     lab.wait_until("node1 is back", lambda: lab.online(1) and lab.on(1, ["cat", "/proc/sys/kernel/random/boot_id"]).stdout != boot, 240)
     lab.wait_until("node1 is patched again", lambda: rollout.patched(1), 120)
     assert rollout.status(1)["quarantined"] == []
+
+
+@pytest.mark.parametrize("ending", ["crashed", "parked"])
+def test_a_ticket_stays_granted_when_a_passive_node_joins_again(rollout, ending):
+    """Nothing moves for such a node, so the cluster's status has few updates after the run has changed the CIB."""
+    lab = rollout.lab
+    dc = int(lab.crm_mon().find("summary/current_dc").get("name")[-1])
+    passive = dc % 3 + 1
+    services = [resource.get("id") for resource in lab.crm_mon().find("resources") if "kpatch" not in resource.get("id")]
+    try:
+        for service in services:
+            lab.on(dc, ["crm_resource", "--ban", "--resource", service, "--node", f"node{passive}"])
+        lab.on(dc, ["crm_ticket", "--ticket", "site", "--grant", "--force"])
+        lab.wait_until("the cluster is idle", lab.idle)
+        lab.kernel(passive, **({"load": "panic"} if ending == "crashed" else {"taint": "OKW"}))
+        length = len(rollout.journal(passive))
+        rollout.install_patch(nodes=[passive])
+        if ending == "parked":
+            lab.wait_until("the run tells you to reboot", lambda: "systemctl reboot" in rollout.journal(passive)[length:], 180)
+            lab.on(passive, ["systemctl", "--no-block", "reboot"])
+        rollout.wait_token("halted", 300)
+        lab.wait_until("the node is back", lambda: lab.online(passive) and lab.idle(), 180)
+        assert [ticket.get("status") for ticket in lab.crm_mon().iter("ticket")] == ["granted"]
+    finally:
+        for service in services:
+            lab.on(dc, ["crm_resource", "--clear", "--resource", service, "--node", f"node{passive}"])

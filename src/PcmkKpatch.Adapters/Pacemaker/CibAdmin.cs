@@ -224,7 +224,7 @@ internal static class CibAdmin
 
     /// <summary>
     /// Raises num_updates, the last part of the CIB's version. Each change of the configuration resets it to 0. A node
-    /// that starts also counts from 0, and has about 15 updates when it joins. If that is more than the cluster has,
+    /// that starts also counts from 0, and has up to 35 updates when it joins. If that is more than the cluster has,
     /// its nearly empty status counts as the newer one: cib_process_replace() in lib/cib/cib_ops.c.
     /// </summary>
     public static void BumpVersion()

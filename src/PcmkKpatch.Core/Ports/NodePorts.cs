@@ -37,8 +37,8 @@ public interface ICluster
     void ClearStandby();
 
     /// <summary>
-    /// Makes the cluster's CIB newer than the one that this node will have after a reboot. A later change of the
-    /// configuration undoes that, unless the node has left by then.
+    /// Makes the cluster's CIB newer than the one that this node will have after a reboot or a crash. A later change
+    /// of the configuration undoes that, unless the node has left by then.
     /// </summary>
     void BumpCibVersion();
 

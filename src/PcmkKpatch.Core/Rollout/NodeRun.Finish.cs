@@ -321,7 +321,9 @@ public sealed partial class NodeRun
         {
             var build = run.Patch?.BuildId ?? token?.Build ?? "";
             var parked = Token.Parked(run.Node, run.Id, run.Boot, Now.Wall, reason, UseOfToken(run), build);
-            _ = ports.Tokens.Swap(token, parked);
+            // You are told to reboot a parked node.
+            if (ports.Tokens.Swap(token, parked))
+                ports.Cluster.BumpCibVersion();
         }
     }
 }

@@ -37,6 +37,8 @@ public sealed partial class NodeRun
         // The gate has just asked your health_check.
         if (run.Phase != Phase.Gate && RunHealthCheck(run).FirstOrDefault() is { } problem)
             return Fail(run, Verdict.LoadRefused, $"not loaded: {problem.Why}");
+        // The load may crash the node.
+        ports.Cluster.BumpCibVersion();
         var patches = FindPatchesInForce(ports.Kernel.Read());
         // After a reboot, the node's health is compared with the moment when it was back.
         var health = run.NewKernel is null ? ports.Health.ReadBaseline() : run.HealthBaseline;

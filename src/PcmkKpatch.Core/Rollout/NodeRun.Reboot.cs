@@ -112,6 +112,7 @@ public sealed partial class NodeRun
         // The load may crash the node. When a kernel has started for the first time, kdump builds an initramfs for it.
         if (patch is not null && !IsOverdue(run) && ports.Host.IsKdumpStarting())
             return StepResult.Wait(run, s_idlePoll, $"{run.Node} runs {kernel.Release}, but kdump is not ready yet");
+        ports.Cluster.BumpCibVersion();
         // What has gone wrong since the boot counts, unless it was the same before the reboot.
         var before = run.HealthBaseline;
         var next = GoToNext(run with
