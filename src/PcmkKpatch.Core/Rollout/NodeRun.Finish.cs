@@ -321,7 +321,7 @@ public sealed partial class NodeRun
         {
             var build = run.Patch?.BuildId ?? token?.Build ?? "";
             var parked = Token.Parked(run.Node, run.Id, run.Boot, Now.Wall, reason, UseOfToken(run), build);
-            // You are told to reboot a parked node.
+            // The administrator will probably reboot this node next.
             if (ports.Tokens.Swap(token, parked))
                 ports.Cluster.BumpCibVersion();
         }
