@@ -1,5 +1,7 @@
 """After the load, the run watches the node. If it is unhealthy, the parameter rollback decides what happens."""
 
+from xml.etree import ElementTree
+
 import pytest
 
 LAST = "/var/lib/pcmk-kpatch/last.json"
@@ -121,6 +123,9 @@ def test_a_ticket_stays_granted_when_a_passive_node_joins_again(rollout, ending)
         rollout.install_patch(nodes=[passive])
         if ending == "parked":
             lab.wait_until("the run tells you to reboot", lambda: "systemctl reboot" in rollout.journal(passive)[length:], 180)
+            # With a low count, the join is a race, and the ticket may survive by chance.
+            version = ElementTree.fromstring(lab.on(dc, ["cibadmin", "--query", "--no-children"]).stdout)
+            assert int(version.get("num_updates")) >= 10000
             lab.on(passive, ["systemctl", "--no-block", "reboot"])
         rollout.wait_token("halted", 300)
         lab.wait_until("the node is back", lambda: lab.online(passive) and lab.idle(), 180)
