@@ -91,6 +91,21 @@ def test_a_wait_without_success_shows_the_state_of_all_nodes(lab):
         lab.wait_until("the impossible", lambda: False, timeout=0.2)
 
 
+def test_a_program_keeps_its_library_if_the_library_is_installed_again(lab):
+    """A daemon that one scenario has started with the library may still run in the next scenario."""
+    source = "int lab_test(void) { return 0; }"
+    lab.install_library(1, "lab-test.so", source)
+    # cat reads two pipes. The first one shows that it has started, and the second one keeps it running.
+    lab.on(1, """mkdir /run/lab-test && cd /run/lab-test && mkfifo started end
+        (LD_PRELOAD=/usr/lib/lab-test.so cat started end; echo $? >exit-code) &>/dev/null &
+        : >started""")
+    lab.install_library(1, "lab-test.so", source)
+    lab.on(1, ": >/run/lab-test/end")
+    exit_code = lab.wait_until("cat has ended", lambda: lab.on(1, "cat /run/lab-test/exit-code").stdout.strip())
+    lab.on(1, "rm -r /run/lab-test /usr/lib/lab-test.so")
+    assert exit_code == "0"
+
+
 def test_a_patch_is_loaded_and_removed(lab, kernel):
     module = lab.module(f"{OLD}.ko", nodes=[1])
     lab.kernel(1, transition="stall", disable="stall")

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -194,13 +193,13 @@ class Lab(Driven):
         folder = {"usr": "usr/lib/kpatch", "var": "var/lib/kpatch"}.get(where)
         target = self.disk(index) / (f"{folder}/{os.uname().release}" if folder else where.strip("/"))
         target.mkdir(parents=True, exist_ok=True)
-        (target / module.file_name).write_bytes(module.content)
+        _replace_file(target / module.file_name, module.content)
 
     def install_library(self, index: int, file_name: str, source: str) -> None:
         """Compiles a small C library that a node can load before the C library, to replace functions."""
         with tempfile.TemporaryDirectory(prefix="lab-library-") as folder:
             run(["gcc", "-shared", "-fPIC", "-O2", "-x", "c", "-", "-o", f"{folder}/{file_name}", "-ldl"], stdin=source)
-            (self.disk(index) / "usr/lib" / file_name).write_bytes((Path(folder) / file_name).read_bytes())
+            _replace_file(self.disk(index) / "usr/lib" / file_name, (Path(folder) / file_name).read_bytes())
 
     def kernel(self, index: int, **settings: str) -> dict:
         """Changes settings of a node's simulated kernel, and returns all settings. Write a dot in a name as __."""
@@ -227,7 +226,8 @@ class Lab(Driven):
         stand_ins = disk / "usr/lib/lab-kernel"
         for name in ("usr/sbin/kpatch", "usr/lib/systemd/system/kpatch.service"):
             if there:
-                shutil.copy(stand_ins / Path(name).name, disk / name)
+                source = stand_ins / Path(name).name
+                _replace_file(disk / name, source.read_bytes(), source.stat().st_mode)
             else:
                 (disk / name).unlink(missing_ok=True)
         if not there:
@@ -263,3 +263,13 @@ class Lab(Driven):
         if not 1 <= index <= count:
             raise LabError(f"node {index}: the lab has nodes 1 to {count}")
         return Node(self._places, index)
+
+
+def _replace_file(path: Path, content: bytes, mode: int = 0o644) -> None:
+    """Renames a new file into place, as a package manager does, because the node may be using the file.
+
+    If a file is overwritten, programs can read half of it. If it is a library, programs that have loaded it crash."""
+    fresh = path.with_name(f".{path.name}.new")
+    fresh.write_bytes(content)
+    fresh.chmod(mode)
+    fresh.replace(path)
