@@ -8,7 +8,7 @@ import json
 from collections import Counter
 from pathlib import Path
 
-from nodelab.places import state_folder
+from nodelab.places import replace_file, state_folder
 
 from .stage import Outcome
 
@@ -38,10 +38,9 @@ class Figures:
         with self.path.with_suffix(".lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             self._outcomes = [earlier for earlier in self._earlier() if earlier.name != outcome.name] + [outcome]
-            fresh = self.path.with_suffix(".new")
-            fresh.write_text(json.dumps({"binary": self._binary, "totals": self.totals(), "scenarios": [
-                {**vars(outcome), "passed": outcome.passed} for outcome in self._outcomes]}, indent=1) + "\n")
-            fresh.replace(self.path)
+            scenarios = [{**vars(outcome), "passed": outcome.passed} for outcome in self._outcomes]
+            text = json.dumps({"binary": self._binary, "totals": self.totals(), "scenarios": scenarios}, indent=1)
+            replace_file(self.path, f"{text}\n".encode())
 
     def totals(self) -> dict:
         all_of_them = self._outcomes

@@ -8,7 +8,7 @@ import re
 from pathlib import Path
 
 from .errors import LabError
-from .places import ROOTFS_FILES
+from .places import ROOTFS_FILES, replace_file
 
 ERRORS = ("EBUSY", "EINVAL", "ENOEXEC", "EEXIST", "EKEYREJECTED", "ENOKEY", "ENOENT", "EPERM")
 
@@ -75,9 +75,8 @@ class KernelSettings:
 
     def _write(self, settings: dict) -> None:
         self._file.parent.mkdir(parents=True, exist_ok=True)
-        fresh = self._file.with_suffix(".new")
-        fresh.write_text("".join(f"{name}={value}\n" for name, value in settings.items()))
-        fresh.replace(self._file)
+        text = "".join(f"{name}={value}\n" for name, value in settings.items())
+        replace_file(self._file, text.encode())
 
     def calls(self) -> list:
         """Every call of a stand-in and every event of the simulated kernel on this node, oldest first."""

@@ -20,7 +20,7 @@ from .kernel import TROUBLES, KernelSettings, check_settings
 from .module import Module, make_module
 from .network import Network
 from .node import ENVIRONMENT, Node
-from .places import LabPlaces
+from .places import LabPlaces, replace_file
 from .process import ProcessId, wait_until
 from .rootfs import Tree, ensure_remote, ensure_tree, node_tree, releases_of
 
@@ -193,13 +193,13 @@ class Lab(Driven):
         folder = {"usr": "usr/lib/kpatch", "var": "var/lib/kpatch"}.get(where)
         target = self.disk(index) / (f"{folder}/{os.uname().release}" if folder else where.strip("/"))
         target.mkdir(parents=True, exist_ok=True)
-        _replace_file(target / module.file_name, module.content)
+        replace_file(target / module.file_name, module.content)
 
     def install_library(self, index: int, file_name: str, source: str) -> None:
         """Compiles a small C library that a node can load before the C library, to replace functions."""
         with tempfile.TemporaryDirectory(prefix="lab-library-") as folder:
             run(["gcc", "-shared", "-fPIC", "-O2", "-x", "c", "-", "-o", f"{folder}/{file_name}", "-ldl"], stdin=source)
-            _replace_file(self.disk(index) / "usr/lib" / file_name, (Path(folder) / file_name).read_bytes())
+            replace_file(self.disk(index) / "usr/lib" / file_name, (Path(folder) / file_name).read_bytes())
 
     def kernel(self, index: int, **settings: str) -> dict:
         """Changes settings of a node's simulated kernel, and returns all settings. Write a dot in a name as __."""
@@ -227,7 +227,7 @@ class Lab(Driven):
         for name in ("usr/sbin/kpatch", "usr/lib/systemd/system/kpatch.service"):
             if there:
                 source = stand_ins / Path(name).name
-                _replace_file(disk / name, source.read_bytes(), source.stat().st_mode)
+                replace_file(disk / name, source.read_bytes(), source.stat().st_mode)
             else:
                 (disk / name).unlink(missing_ok=True)
         if not there:
@@ -263,13 +263,3 @@ class Lab(Driven):
         if not 1 <= index <= count:
             raise LabError(f"node {index}: the lab has nodes 1 to {count}")
         return Node(self._places, index)
-
-
-def _replace_file(path: Path, content: bytes, mode: int = 0o644) -> None:
-    """Renames a new file into place, as a package manager does, because the node may be using the file.
-
-    If a file is overwritten, programs can read half of it. If it is a library, programs that have loaded it crash."""
-    fresh = path.with_name(f".{path.name}.new")
-    fresh.write_bytes(content)
-    fresh.chmod(mode)
-    fresh.replace(path)

@@ -22,6 +22,16 @@ def state_folder() -> Path:
     return folder
 
 
+def replace_file(path: Path, content: bytes, mode: int = 0o644) -> None:
+    """Renames a new file into place, because another program may be using the old one.
+
+    If a file is overwritten, programs can read half of it. If it is a library, programs that have loaded it crash."""
+    fresh = path.with_name(f".{path.name}.new")
+    fresh.write_bytes(content)
+    fresh.chmod(mode)
+    fresh.replace(path)
+
+
 class LabPlaces:
     """The files of one lab. Several labs with different names can exist at the same time."""
 

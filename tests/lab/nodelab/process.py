@@ -11,6 +11,8 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Optional
 
+from .places import replace_file
+
 
 def _stat_fields(pid: int) -> Optional[list]:
     try:
@@ -44,9 +46,7 @@ class ProcessId:
             return None
 
     def save(self, path: Path) -> None:
-        fresh = path.with_suffix(".new")
-        fresh.write_text(json.dumps(asdict(self)))
-        fresh.replace(path)
+        replace_file(path, json.dumps(asdict(self)).encode())
 
     def alive(self) -> bool:
         fields = _stat_fields(self.pid)
