@@ -7,6 +7,7 @@ import pytest
 
 from kernlab import KernLab
 from kernlab.inside import Inside
+from nodelab import LabError, held
 
 # Both Debian kernels by default.
 RELEASES = (os.environ.get("PCMK_KPATCH_KERNEL_RELEASES") or "trixie bookworm").split()
@@ -15,15 +16,11 @@ RELEASES = (os.environ.get("PCMK_KPATCH_KERNEL_RELEASES") or "trixie bookworm").
 @pytest.fixture(scope="module", params=RELEASES)
 def machine(request):
     # Each release needs its own lab name, because this process holds a lab until it ends.
-    lab = KernLab(f"kproof{request.param[0]}" + os.environ.get("PCMK_KPATCH_KERNLAB_SUFFIX", ""))
-    lab.hold()
-    try:
+    with held(KernLab(f"kproof{request.param[0]}" + os.environ.get("PCMK_KPATCH_KERNLAB_SUFFIX", ""))) as lab:
         lab.up(nodes=1, release=request.param)
         lab.on(1, "systemctl stop pacemaker corosync", timeout=120)
         lab.snapshot("fresh")
         yield Inside(lab)
-    finally:
-        lab.down()
 
 
 @pytest.fixture(autouse=True)
@@ -247,3 +244,11 @@ def test_files_are_copied_with_their_modes(machine, tmp_path):
     machine.lab.put(1, script, "/root/bye")
     assert machine.on(["hello"]).stdout == machine.on(["/root/bye"]).stdout == "hello\n"
     assert machine.on(["stat", "-c", "%a", "/"]).stdout.strip() == "755"
+
+
+def test_a_patch_is_not_visible_until_its_copy_is_complete(machine):
+    # A full disk stops the copy after its first block.
+    machine.on("mount -t tmpfs -o size=4k none /usr/lib/kpatch")
+    with pytest.raises(LabError, match="No space left on device"):
+        machine.install("first")
+    assert machine.on("find /usr/lib/kpatch -name '*.ko'").stdout == ""

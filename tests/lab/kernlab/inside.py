@@ -29,11 +29,11 @@ class Inside:
     def helper(self, name: str) -> None:
         self.on(["insmod", self.path(name)])
 
-    def install(self, what: str, folder: str = "/usr/lib/kpatch") -> str:
+    def install(self, what: str, folder: str = "/usr/lib/kpatch") -> None:
         """Puts a patch where patch=installed looks for it. Removes all other patches there."""
-        target = f"{folder}/{self.modules.kernel}"
-        self.on(f"mkdir -p {target}; rm -f {target}/*; cp {self.path(what)} {target}/")
-        return f"{target}/{self.modules.file(what).name}"
+        patch, target = self.modules.file(what), f"{folder}/{self.modules.kernel}"
+        self.on(f"rm -f {target}/*")
+        self.lab.put(self.index, patch, f"{target}/{patch.name}")
 
     def state(self, what: str) -> tuple:
         """(enabled, in transition) of a patch, or () if the kernel has no patch of that name."""

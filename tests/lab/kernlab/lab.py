@@ -159,13 +159,24 @@ class KernLab(Driven):
 
     def put(self, index: int, source: Union[str, Path], target: str) -> None:
         """Copies a file, or a folder's content, into a machine."""
-        source = Path(source)
+        if Path(source).is_dir():
+            self._put_folder(index, Path(source), target)
+        else:
+            self._put_file(index, Path(source), Path(target))
+
+    def _put_file(self, index: int, source: Path, target: Path) -> None:
+        # The copy is renamed into place, as rpm does it. Otherwise, the agent could read half of a patch.
+        script = 'install -D --mode="$1" /dev/stdin "$2" && mv --no-target-directory "$2" "$3"'
+        mode = f"{source.stat().st_mode & 0o755:o}"
+        unfinished = target.parent / f".{target.name}.new"
+        self.on(index, ["sh", "-c", script, "put", mode, unfinished, target], stdin=source.read_bytes(), timeout=120)
+
+    def _put_folder(self, index: int, source: Path, target: str) -> None:
         packed = io.BytesIO()
         with tarfile.open(fileobj=packed, mode="w:gz", compresslevel=1) as tar:
-            tar.add(source, arcname="." if source.is_dir() else Path(target).name)
-        into = target if source.is_dir() else str(Path(target).parent)
-        self.on(index, ["sh", "-c", 'mkdir -p "$1" && tar -xz -C "$1" --no-same-owner --no-overwrite-dir --keep-directory-symlink', "put", into],
-                stdin=packed.getvalue(), timeout=120)
+            tar.add(source, arcname=".")
+        script = 'mkdir -p "$1" && tar -xz -C "$1" --no-same-owner --no-overwrite-dir --keep-directory-symlink'
+        self.on(index, ["sh", "-c", script, "put", target], stdin=packed.getvalue(), timeout=120)
 
     def crash(self, index: int) -> None:
         """Cuts the power. The cluster must notice that by itself."""
