@@ -25,6 +25,11 @@ def test_selinux_lets_no_service_load_a_module_where_patches_are_installed(rollo
     assert not result.ok and "Permission denied" in result.stderr, result
 
 
+def test_dotnet_is_told_not_to_spin_in_commands_and_in_services(rollout):
+    show = "printenv DOTNET_PROCESSOR_COUNT"
+    assert rollout.lab.on(1, f"{show} && systemd-run --quiet --wait --pipe {show}").stdout.split() == ["1", "1"]
+
+
 def test_a_patch_is_loaded_and_verified_and_survives_a_reboot(rollout):
     lab, node = rollout.lab, rollout.inside[1]
     assert node.cmdline() != f"patched: {node.modules.name('first')}"

@@ -18,8 +18,12 @@ DEVICES = ("virtio_pci", "virtio_blk", "virtio_net", "virtio_console", "ext4", "
 # receives its own packets back, and IPv6 would take them for another machine with the same address. SELinux allows
 # everything until kernlab-selinux.service loads a policy. The other arguments save time. Without norandmaps,
 # QEMU translates a program and its libraries again for each new address at which they are loaded.
+#
+# With DOTNET_PROCESSOR_COUNT=1, .NET does not spin before it waits. QEMU switches to the other processor at each PAUSE
+# instruction: see do_pause() in its misc_helper.c. If that one is busy, a spin of microseconds can take seconds.
 ARGUMENTS = ("console=ttyS0 panic=0 loglevel=5 net.ifnames=0 mitigations=off tsc=reliable audit=0 norandmaps "
-             "random.trust_cpu=on init_on_alloc=0 ipv6.disable=1 security=selinux selinux=1 systemd.show_status=0")
+             "random.trust_cpu=on init_on_alloc=0 ipv6.disable=1 security=selinux selinux=1 systemd.show_status=0 "
+             "systemd.setenv=DOTNET_PROCESSOR_COUNT=1")
 
 # The machine's second disk is a tar archive with the files of this node. They must be unpacked before systemd starts.
 INIT = """#!/bin/busybox sh
