@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
+using PcmkKpatch.Tests;
 
 namespace PcmkKpatch.ToolTests.Support;
 
@@ -39,21 +40,24 @@ internal static partial class MountNamespace
         const string Script =
             """
             set -e
-            scratch=$1 runtime=$2; shift 2
+            scratch=$1 runtime=$2 checkout=$3; shift 3
             mount --no-mtab --make-rprivate /
             mount --no-mtab -t tmpfs scratch "$scratch"
-            mkdir "$scratch/runtime"
+            mkdir "$scratch/runtime" "$scratch/checkout"
             mount --no-mtab --bind "$runtime" "$scratch/runtime"
+            mount --no-mtab --bind "$checkout" "$scratch/checkout"
             for folder; do
                 mkdir -p "$scratch$folder/upper" "$scratch$folder/work"
                 mount --no-mtab -t overlay -o "lowerdir=$folder,upperdir=$scratch$folder/upper,workdir=$scratch$folder/work" overlay "$folder"
             done
-            # A layer shows no file system that is mounted below its folder, and this program's own runtime can be one.
-            mkdir -p "$runtime"
+            # An overlay hides the mounts below its folder. The runtime and the checkout may be such mounts.
+            mkdir -p "$runtime" "$checkout"
+            mount --no-mtab --bind "$scratch/checkout" "$checkout"
             mount --no-mtab --bind "$scratch/runtime" "$runtime"
             mount --no-mtab -t tmpfs run /run
             """;
-        var answer = Shell.Script(Script, [scratch, RuntimeEnvironment.GetRuntimeDirectory(), .. folders]);
+        var runtime = RuntimeEnvironment.GetRuntimeDirectory();
+        var answer = Shell.Script(Script, [scratch, runtime, Sources.Path(), .. folders]);
         Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
     }
 
