@@ -182,7 +182,7 @@ format: ## format the C# code as the build requires
 # do not report that size. Then it is 256 KB, and the simulator spends a quarter of its time on garbage.
 unit test test-all soak replay pairs: export DOTNET_GCgen0size := 4000000
 
-unit: ## run all unit tests with a part of the simulated clusters; takes less than a minute
+unit: ## run all unit tests with a part of the simulated clusters; takes about a minute
 	@dotnet build tests/PcmkKpatch.Tests -c Release --nologo -v quiet
 	@PCMK_KPATCH_WORLDS=500 PCMK_KPATCH_EVERY=40 dotnet run --no-build --project tests/PcmkKpatch.Tests -c Release -- --settings tests/nunit.runsettings --filter 'TestCategory!=Tool'
 
