@@ -1,3 +1,5 @@
+using PcmkKpatch.Tests.Simulation.Laws;
+
 namespace PcmkKpatch.Tests.Simulation;
 
 /// <summary>
@@ -7,6 +9,7 @@ internal sealed class SimWorker(World world, SimNode node)
 {
     private readonly Dictionary<Event, string> _announced = [];
     private RolloutWorker? _machine;
+    private int _stepsWithoutWait;
 
     /// <summary>Counts the starts of the process, so that nothing of an earlier one continues.</summary>
     public int Life { get; private set; }
@@ -96,6 +99,8 @@ internal sealed class SimWorker(World world, SimNode node)
         try
         {
             var next = _machine.Tick();
+            _stepsWithoutWait = next.After == TimeSpan.Zero ? _stepsWithoutWait + 1 : 0;
+            Ending.RequireNoBusyLoop(world, node, _stepsWithoutWait);
             node.IsDebugStart &= !next.EndsDebugStart;
             LastMessage = next.Message;
             Messages.Add(next.Message);

@@ -358,7 +358,7 @@ public sealed partial class PlantedMistakeTests
         bool shared = false,
         int nodes = 3)
     {
-        // A worker that repeats one phase forever makes thousands of port calls in a minute.
+        // Some mistakes only make a run too long. Without them, each of these stories ends within this time.
         TimeSpan? within = law == nameof(Ending) ? TimeSpan.FromMinutes(5) : null;
         Assert.DoesNotThrow(
             () => Tell((_, ports, _) => ports, tell, policy, shared, nodes, within), "the story without the mistake");

@@ -7,6 +7,9 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 /// </summary>
 internal static class Ending
 {
+    // A whole run has far fewer steps that follow at once.
+    private const int MostStepsWithoutWait = 100;
+
     // With default parameters, a node that was refused several times waits for a day.
     private static TimeSpan Within(World world)
     {
@@ -25,6 +28,14 @@ internal static class Ending
         if (!world.RunUntil(() => FindUnfinished(world) is null, within ?? Within(world), s_stableFor))
             throw new LawViolatedException(
                 "Ending", FindUnfinished(world) ?? "it does not stay like this", world.Trace.ToString());
+    }
+
+    /// <summary>A worker that never waits is stuck in a loop, and keeps the cluster busy with its tools.</summary>
+    public static void RequireNoBusyLoop(World world, SimNode node, int stepsWithoutWait)
+    {
+        if (stepsWithoutWait > MostStepsWithoutWait)
+            throw new LawViolatedException(
+                "Ending", $"the worker of {node} took {stepsWithoutWait} steps without a wait", world.Trace.ToString());
     }
 
     /// <summary>
