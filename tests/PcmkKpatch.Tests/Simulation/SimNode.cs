@@ -15,6 +15,7 @@ internal sealed class SimNode
     {
         _world = world;
         Name = name;
+        BootId = $"{name}.boot{BootCount}";
         Kernel = new SimKernel(world, this);
         Worker = new SimWorker(world, this);
         Agent = new SimAgent(world, this);
@@ -26,7 +27,7 @@ internal sealed class SimNode
 
     public int BootCount { get; private set; } = 1;
 
-    public string BootId => $"{Name}.boot{BootCount}";
+    public string BootId { get; private set; }
 
     public TimeSpan BootedAt { get; private set; }
 
@@ -239,6 +240,7 @@ internal sealed class SimNode
 
         PoweredOn = true;
         BootCount++;
+        BootId = $"{Name}.boot{BootCount}";
         BootedAt = _world.Now;
         Kernel = new SimKernel(_world, this, Disk.Boot.TakeKernel());
         Running.Clear();

@@ -109,14 +109,20 @@ internal sealed class World
         {
             _events.Dequeue();
             // A slow port call has advanced the time further than this event. It happens now.
-            if (when.At > Now)
-                Now = when.At;
+            AdvanceTo(when.At);
             action();
             Laws.CheckWorld();
         }
 
-        if (end > Now)
-            Now = end;
+        AdvanceTo(end);
+    }
+
+    private void AdvanceTo(TimeSpan time)
+    {
+        if (time <= Now)
+            return;
+        Laws.TimePasses();
+        Now = time;
     }
 
     /// <summary>Waits until the condition is true, and stays true. Returns false if the time is over.</summary>

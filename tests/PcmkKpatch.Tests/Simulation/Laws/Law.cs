@@ -13,6 +13,11 @@ internal abstract class Law(World world)
     {
     }
 
+    /// <summary>The world stays as it is for a while. A law that limits a duration only needs these states.</summary>
+    public virtual void TimePasses()
+    {
+    }
+
     public virtual void TickBegins(SimNode node)
     {
     }

@@ -32,6 +32,12 @@ internal sealed class LawBook(World world)
             law.CheckWorld();
     }
 
+    public void TimePasses()
+    {
+        foreach (var law in _laws)
+            law.TimePasses();
+    }
+
     /// <summary>How often things happened in this world.</summary>
     public IReadOnlyDictionary<string, int> Marks => _marks.Marks;
 

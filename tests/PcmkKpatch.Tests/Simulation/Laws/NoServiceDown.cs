@@ -12,7 +12,7 @@ internal sealed class NoServiceDown(World world) : Law(world)
     private static readonly TimeSpan s_limitWithFaults = TimeSpan.FromMinutes(5);
     private readonly Dictionary<SimNode, TimeSpan> _neededUntil = [];
 
-    public override void CheckWorld()
+    public override void TimePasses()
     {
         foreach (var node in World.Nodes)
         {
