@@ -1,10 +1,12 @@
 using NUnit.Framework;
+using PcmkKpatch.Tests.Suites;
 
 namespace PcmkKpatch.Tests.Schedule;
 
 /// <summary>
 /// Compares random windows, in every minute of a year, with a table of these minutes. The table follows .NET's rules
-/// for times that do not exist or occur twice.
+/// for times that do not exist or occur twice. "make unit" checks the minutes before and after each opening and
+/// closing, but only a part of the others.
 /// </summary>
 public sealed class WindowsMinuteByMinuteTests
 {
@@ -29,7 +31,7 @@ public sealed class WindowsMinuteByMinuteTests
         for (var minute = open.Length - 1; minute >= 0; minute--)
         {
             end = open[minute] ? end : minute;
-            if (minute >= Minutes)
+            if (minute >= Minutes || !IsChosen(open, minute))
                 continue;
             DateTimeOffset? expected = open[minute] ? s_newYear.AddMinutes(end) : null;
             var now = s_newYear.AddMinutes(minute);
@@ -39,6 +41,9 @@ public sealed class WindowsMinuteByMinuteTests
                 );
         }
     }
+
+    private static bool IsChosen(bool[] open, int minute) =>
+        minute % SingleFaultTests.Every == 0 || open[minute] != open[minute - 1] || open[minute] != open[minute + 1];
 
     // Most windows are near the hours in which clocks change.
     private static List<(int Day, int Start, int End)> Write(Random random) =>
