@@ -182,9 +182,12 @@ format: ## format the C# code as the build requires
 # do not report that size. Then it is 256 KB, and the simulator spends a quarter of its time on garbage.
 unit test test-all soak replay pairs: export DOTNET_GCgen0size := 4000000
 
-unit: ## run all unit tests with a part of the simulated clusters; takes about a minute
+# .NET only optimizes busy code after no new code has run for a moment. Thousands of short tests postpone that again and
+# again, so TC_CallCountingDelayMs turns this delay off.
+unit: ## run all unit tests with a part of the simulated clusters; takes less than a minute
 	@dotnet build tests/PcmkKpatch.Tests -c Release --nologo -v quiet
-	@PCMK_KPATCH_WORLDS=500 PCMK_KPATCH_EVERY=40 dotnet run --no-build --project tests/PcmkKpatch.Tests -c Release -- --settings tests/nunit.runsettings --filter 'TestCategory!=Tool'
+	@PCMK_KPATCH_WORLDS=500 PCMK_KPATCH_EVERY=40 DOTNET_TC_CallCountingDelayMs=0 \
+	    dotnet tests/PcmkKpatch.Tests/bin/Release/net10.0/PcmkKpatch.Tests.dll --settings tests/nunit.runsettings --filter 'TestCategory!=Tool'
 
 test: ## run some tests of each kind, with real clusters and a real kernel; the last line is the summary
 	@tests/run
