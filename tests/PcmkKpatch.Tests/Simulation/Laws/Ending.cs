@@ -7,7 +7,7 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 /// </summary>
 internal static class Ending
 {
-    // A whole run has far fewer steps that follow at once.
+    // A correct worker never takes this many steps without a wait between them.
     private const int MostStepsWithoutWait = 100;
 
     // With default parameters, a node that was refused several times waits for a day.
