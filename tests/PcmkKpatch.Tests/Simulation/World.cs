@@ -121,7 +121,7 @@ internal sealed class World
     {
         if (time <= Now)
             return;
-        Laws.TimePasses();
+        Laws.TimePasses(until: time);
         Now = time;
     }
 

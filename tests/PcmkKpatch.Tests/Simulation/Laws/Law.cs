@@ -13,8 +13,8 @@ internal abstract class Law(World world)
     {
     }
 
-    /// <summary>The world stays as it is for a while. A law that limits a duration only needs these states.</summary>
-    public virtual void TimePasses()
+    /// <summary>The world stays as it is until then. A law that limits a duration only needs these states.</summary>
+    public virtual void TimePasses(TimeSpan until)
     {
     }
 

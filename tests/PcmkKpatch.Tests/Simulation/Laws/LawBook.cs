@@ -32,10 +32,10 @@ internal sealed class LawBook(World world)
             law.CheckWorld();
     }
 
-    public void TimePasses()
+    public void TimePasses(TimeSpan until)
     {
         foreach (var law in _laws)
-            law.TimePasses();
+            law.TimePasses(until);
     }
 
     /// <summary>How often things happened in this world.</summary>

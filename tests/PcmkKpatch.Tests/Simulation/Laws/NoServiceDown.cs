@@ -12,7 +12,7 @@ internal sealed class NoServiceDown(World world) : Law(world)
     private static readonly TimeSpan s_limitWithFaults = TimeSpan.FromMinutes(5);
     private readonly Dictionary<SimNode, TimeSpan> _neededUntil = [];
 
-    public override void TimePasses()
+    public override void TimePasses(TimeSpan until)
     {
         foreach (var node in World.Nodes)
         {
@@ -23,7 +23,7 @@ internal sealed class NoServiceDown(World world) : Law(world)
             }
 
             _neededUntil.TryAdd(node, World.Now + (World.Faults is Chaos ? s_limitWithFaults : s_limit));
-            if (World.Now > _neededUntil[node])
+            if (until > _neededUntil[node])
                 Violated($"only {node} could run {string.Join(", ", OnlyStartsOn(node))}, and it stays in our standby");
         }
     }
