@@ -1,5 +1,4 @@
 using NUnit.Framework;
-using PcmkKpatch.Tests.Suites;
 
 namespace PcmkKpatch.Tests.Schedule;
 
@@ -43,7 +42,7 @@ public sealed class WindowsMinuteByMinuteTests
     }
 
     private static bool IsChosen(bool[] open, int minute) =>
-        minute % SingleFaultTests.Every == 0 || open[minute] != open[minute - 1] || open[minute] != open[minute + 1];
+        minute % Sample.Every == 0 || open[minute] != open[minute - 1] || open[minute] != open[minute + 1];
 
     // Most windows are near the hours in which clocks change.
     private static List<(int Day, int Start, int End)> Write(Random random) =>

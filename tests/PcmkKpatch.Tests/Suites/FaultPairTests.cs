@@ -12,7 +12,7 @@ namespace PcmkKpatch.Tests.Suites;
 [Category("Long")]
 public sealed class FaultPairTests
 {
-    private static readonly int s_every = 8 * SingleFaultTests.Every;
+    private static readonly int s_every = 8 * Sample.Every;
     private static readonly Fault[] s_faults =
     [
         Fault.CrashBefore,

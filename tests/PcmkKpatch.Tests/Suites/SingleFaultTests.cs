@@ -1,4 +1,3 @@
-using System.Globalization;
 using NUnit.Framework;
 using PcmkKpatch.Tests.Simulation;
 using PcmkKpatch.Tests.Simulation.Laws;
@@ -14,10 +13,6 @@ namespace PcmkKpatch.Tests.Suites;
 [Category("Long")]
 public sealed class SingleFaultTests
 {
-    /// <summary>One of how many port calls fails. The usual value is 1.</summary>
-    internal static readonly int Every = int.Parse(
-        Environment.GetEnvironmentVariable("PCMK_KPATCH_EVERY") ?? "1", CultureInfo.InvariantCulture);
-
     private static readonly LoadOutcome[] s_outcomes = Enum.GetValues<LoadOutcome>();
     private static readonly Fault[] s_allFaults = [.. Enum.GetValues<Fault>().Where(fault => fault != Fault.None)];
 
@@ -126,7 +121,7 @@ public sealed class SingleFaultTests
         }
 
         count.Print(
-            $"2 nodes with default parameters, {outcome}, its peer breaks down at {whole / Every} of {whole} calls");
+            $"2 nodes with default parameters, {outcome}, its peer breaks down at {Share(whole)} calls");
     }
 
     // It is repaired after an hour.
@@ -170,11 +165,13 @@ public sealed class SingleFaultTests
             }
         }
 
-        count.Print($"{nodes} nodes, {outcome}, {string.Join("/", faults)} at {whole / Every} of {whole} port calls");
+        count.Print($"{nodes} nodes, {outcome}, {string.Join("/", faults)} at {Share(whole)} port calls");
     }
 
     private static IEnumerable<int> Calls(int whole, int shift) =>
-        Enumerable.Range(1, whole).Where(call => (call + shift) % Every == 0);
+        Enumerable.Range(1, whole).Where(call => (call + shift) % Sample.Every == 0);
+
+    private static string Share(int whole) => $"{whole / Sample.Every} of {whole}";
 
     // Returns the number of port calls until the runs have ended.
     private static int Play(
