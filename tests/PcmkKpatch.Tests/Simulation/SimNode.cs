@@ -15,7 +15,7 @@ internal sealed class SimNode
     {
         _world = world;
         Name = name;
-        BootId = $"{name}.boot{BootCount}";
+        CountBoot();
         Kernel = new SimKernel(world, this);
         Worker = new SimWorker(world, this);
         Agent = new SimAgent(world, this);
@@ -25,9 +25,9 @@ internal sealed class SimNode
 
     public bool PoweredOn { get; private set; } = true;
 
-    public int BootCount { get; private set; } = 1;
+    public int BootCount { get; private set; }
 
-    public string BootId { get; private set; }
+    public string BootId { get; private set; } = "";
 
     public TimeSpan BootedAt { get; private set; }
 
@@ -239,8 +239,7 @@ internal sealed class SimNode
         }
 
         PoweredOn = true;
-        BootCount++;
-        BootId = $"{Name}.boot{BootCount}";
+        CountBoot();
         BootedAt = _world.Now;
         Kernel = new SimKernel(_world, this, Disk.Boot.TakeKernel());
         Running.Clear();
@@ -314,6 +313,12 @@ internal sealed class SimNode
             ],
             Mounts = mounts,
         };
+    }
+
+    private void CountBoot()
+    {
+        BootCount++;
+        BootId = $"{Name}.boot{BootCount}";
     }
 
     // kpatch.service, with our drop-in.
