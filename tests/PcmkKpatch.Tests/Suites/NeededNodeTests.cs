@@ -1,6 +1,5 @@
 using NUnit.Framework;
 using PcmkKpatch.Tests.Simulation;
-using PcmkKpatch.Tests.Simulation.Laws;
 
 namespace PcmkKpatch.Tests.Suites;
 
@@ -38,19 +37,6 @@ public sealed partial class NeededNodeTests
         BreaksDown(story.B);
 
         story.Until(() => RunsEverything(story.A), "the services are back");
-    }
-
-    [Test]
-    public void the_law_finds_an_outage_that_passes_its_limit_between_two_events()
-    {
-        var story = TwoNodes(soak: TimeSpan.FromMinutes(5));
-        var world = story.UntilPhase(story.A, Phase.Soak).World;
-        BreaksDown(story.B);
-        story.Until(() => world.Cluster.Resources.OnlyStartsOn(story.A.Partition!, story.A).Any(), "it is needed");
-        var law = new NoServiceDown(world);
-
-        Assert.DoesNotThrow(() => law.TimePasses(until: world.Now + TimeSpan.FromSeconds(15)));
-        Assert.Throws<LawViolatedException>(() => law.TimePasses(until: world.Now + TimeSpan.FromSeconds(16)));
     }
 
     // The law finds a node that stays in standby until its health_check has ended.

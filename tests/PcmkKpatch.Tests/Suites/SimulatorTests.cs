@@ -1,5 +1,6 @@
 using NUnit.Framework;
 using PcmkKpatch.Tests.Simulation;
+using PcmkKpatch.Tests.Simulation.Laws;
 
 namespace PcmkKpatch.Tests.Suites;
 
@@ -92,6 +93,21 @@ public sealed class SimulatorTests
         Assert.That(
             world.Cluster.CibOf(world.Nodes[0]).Configuration.Standby.Keys,
             Is.EquivalentTo(new[] { "nodeb", "nodec" }));
+    }
+
+    [Test]
+    public void an_outage_that_passes_its_limit_between_two_events_violates_the_law()
+    {
+        var policy = Parameters.Defaults with { Patch = Timing.Policy.Patch, Soak = TimeSpan.FromMinutes(5) };
+        var story = new Story(new WorldOptions { Nodes = 2, Policy = policy });
+        var world = story.OnlyPatch(story.A).UntilPhase(story.A, Phase.Soak).World;
+        story.B.StaysDown = true;
+        story.B.PowerOff("it breaks down");
+        story.Until(() => world.Cluster.Resources.OnlyStartsOn(story.A.Partition!, story.A).Any(), "it is needed");
+        var law = new NoServiceDown(world);
+
+        Assert.DoesNotThrow(() => law.TimePasses(until: world.Now + TimeSpan.FromSeconds(15)));
+        Assert.Throws<LawViolatedException>(() => law.TimePasses(until: world.Now + TimeSpan.FromSeconds(16)));
     }
 
     private static World Quiet()
