@@ -13,7 +13,7 @@ internal abstract class Law(World world)
     {
     }
 
-    /// <summary>The world stays as it is until then. A law that limits a duration only needs these states.</summary>
+    /// <summary>The clock is about to jump, and nothing happens in between. Check limits of durations here.</summary>
     public virtual void TimePasses(TimeSpan until)
     {
     }
