@@ -101,13 +101,14 @@ public sealed class SimulatorTests
         var policy = Parameters.Defaults with { Patch = Timing.Policy.Patch, Soak = TimeSpan.FromMinutes(5) };
         var story = new Story(new WorldOptions { Nodes = 2, Policy = policy });
         var world = story.OnlyPatch(story.A).UntilPhase(story.A, Phase.Soak).World;
+        story.A.Worker.Die();
         story.B.StaysDown = true;
         story.B.PowerOff("it breaks down");
         story.Until(() => world.Cluster.Resources.OnlyStartsOn(story.A.Partition!, story.A).Any(), "it is needed");
-        var law = new NoServiceDown(world);
+        world.Run(TimeSpan.FromSeconds(15));
 
-        Assert.DoesNotThrow(() => law.TimePasses(until: world.Now + TimeSpan.FromSeconds(15)));
-        Assert.Throws<LawViolatedException>(() => law.TimePasses(until: world.Now + TimeSpan.FromSeconds(16)));
+        var violation = Assert.Throws<LawViolatedException>(() => world.Run(TimeSpan.FromTicks(1)));
+        Assert.That(violation.Law, Is.EqualTo(nameof(NoServiceDown)));
     }
 
     private static World Quiet()
