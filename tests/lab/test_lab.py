@@ -2,11 +2,13 @@
 
 import os
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
-from nodelab import Lab, LabError
+from nodelab import Lab, LabError, product
 from nodelab.kernel import ERRORS
 from nodelab.process import ProcessId
 from nodelab.rootfs import releases_of
@@ -265,6 +267,23 @@ def test_a_release_is_for_all_nodes_or_for_each():
     for bad in ("bookworm,trixie", "", "bookworm,,trixie", "sid"):
         with pytest.raises(LabError, match="release"):
             releases_of(bad, 3, 0)
+
+
+def test_the_agent_is_complete_at_every_moment_of_an_installation(tmp_path):
+    tree, node = tmp_path / "tree", SimpleNamespace(name="node1", disk=tmp_path / "disk")
+    content = os.urandom(1_000_000)
+    for folder in (node.disk, tree / "ocf", tree / "libexec"):
+        folder.mkdir(parents=True)
+    (tree / "libexec/agent").write_bytes(content)
+    (tree / "ocf/kpatch").symlink_to("../libexec/agent")
+    product.install(node, tree)
+
+    with ThreadPoolExecutor() as pool:
+        installing = pool.submit(lambda: [product.install(node, tree) for _ in range(100)])
+        while not installing.done():
+            assert (node.disk / "ocf/kpatch").stat().st_size == len(content)
+        installing.result()
+    assert (node.disk / "ocf/kpatch").is_symlink() and (node.disk / "ocf/kpatch").read_bytes() == content
 
 
 def test_what_a_killed_lab_left_behind_is_cleaned_up():

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import subprocess
+import shutil
 from pathlib import Path
 
 from .command import run
@@ -20,19 +20,23 @@ def check_tree(tree: Path) -> None:
 
 def install(node: Node, tree: Path) -> None:
     """Adds and replaces files. Does not remove files that only an earlier tree had."""
-    # tar keeps links and modes, and replaces a running program with a new file.
-    pack = subprocess.Popen(["tar", "-C", str(tree), "-c", "--owner=0", "--group=0", "."], stdout=subprocess.PIPE)
     try:
-        unpack = subprocess.run(
-            ["tar", "-C", str(node.disk), "-x", "--keep-directory-symlink", "--no-overwrite-dir"],
-            stdin=pack.stdout, timeout=120, stderr=subprocess.PIPE, text=True)
-    except subprocess.TimeoutExpired:
-        raise LabError(f"{node.name}: copying the product took more than 120 s") from None
-    finally:
-        pack.stdout.close()
-        pack.kill()
-        pack.wait()
-    if unpack.returncode:
-        raise LabError(f"{node.name}: the product cannot be copied: {unpack.stderr.strip()[-500:]}")
+        copy_tree(tree, node.disk)
+    except OSError as error:
+        raise LabError(f"{node.name}: the product cannot be copied: {error}") from None
     if (tree / "usr/lib/systemd/system" / WORKER_UNIT).exists():
         run(["systemctl", f"--root={node.disk}", "enable", WORKER_UNIT])
+
+
+def copy_tree(tree: Path, root: Path) -> None:
+    """Renames each file and link into place, as rpm and dpkg do.
+
+    If the agent is missing for a moment, its monitor and its stop can fail. Then the cluster fences the node."""
+    for source in sorted(tree.rglob("*")):
+        target = root / source.relative_to(tree)
+        if source.is_dir() and not source.is_symlink():
+            target.mkdir(source.stat().st_mode, exist_ok=True)
+            continue
+        fresh = target.with_name(f".{target.name}.new")
+        shutil.copy2(source, fresh, follow_symlinks=False)
+        fresh.replace(target)
