@@ -61,6 +61,9 @@ def test_the_laws_hold(played, request, kept):
         rollout = request.getfixturevalue("three_nodes")
     outcome = stage.Stage(rollout, played).play()
     kept.add(outcome)
+    if not outcome.passed:
+        # conftest.py only finds a lab that is an argument of the test.
+        print(rollout.lab.explain(AssertionError(stage.as_text(outcome))))
     assert outcome.violations == [], stage.as_text(outcome)
     assert outcome.wrong == [], stage.as_text(outcome)
     assert outcome.lost == [], stage.as_text(outcome)
