@@ -1,8 +1,11 @@
 """The node lab itself: the functions that all other tests rely on."""
 
+import ctypes
+import io
 import os
+import struct
 import subprocess
-from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -23,6 +26,9 @@ MESSAGES = {
     "EEXIST": "File exists", "EKEYREJECTED": "Key was rejected by service", "ENOKEY": "Required key not available",
     "ENOENT": "Unknown symbol in module", "EPERM": "Operation not permitted",
 }
+
+# The events of inotify(7) that change a file.
+CHANGES = {0x2: "written", 0x4: "attributes", 0x40: "moved away", 0x80: "moved here", 0x100: "created", 0x200: "deleted"}
 
 
 def boot_id(lab, node):
@@ -269,21 +275,53 @@ def test_a_release_is_for_all_nodes_or_for_each():
             releases_of(bad, 3, 0)
 
 
-def test_the_agent_is_complete_at_every_moment_of_an_installation(tmp_path):
+@contextmanager
+def changes_in(folder: Path):
+    """Gives a list. After the block, it has the kernel's event and the name for each change in the folder."""
+    libc, changes = ctypes.CDLL(None), []
+    with open(libc.inotify_init1(os.O_NONBLOCK), "rb", buffering=0) as queue:
+        assert libc.inotify_add_watch(queue.fileno(), bytes(folder), sum(CHANGES)) >= 0
+        yield changes
+        events = io.BytesIO(queue.readall())
+    while header := events.read(16):
+        _, event, _, length = struct.unpack("iIII", header)
+        changes.append((CHANGES.get(event), events.read(length).rstrip(b"\0").decode()))
+
+
+@pytest.fixture
+def installed(tmp_path):
+    """A tree with a program and a link to it, and a node that has it installed. The node's bin is a link."""
     tree, node = tmp_path / "tree", SimpleNamespace(name="node1", disk=tmp_path / "disk")
-    content = os.urandom(1_000_000)
-    for folder in (node.disk, tree / "ocf", tree / "libexec"):
+    for folder in (tree / "bin", node.disk / "usr/bin"):
         folder.mkdir(parents=True)
-    (tree / "libexec/agent").write_bytes(content)
-    (tree / "ocf/kpatch").symlink_to("../libexec/agent")
+    (node.disk / "bin").symlink_to("usr/bin")
+    (tree / "bin/program").write_text("old")
+    (tree / "bin/program").chmod(0o750)
+    (tree / "bin/agent").symlink_to("program")
+    product.install(node, tree)
+    return tree, node
+
+
+def test_the_agent_is_complete_at_every_moment_of_an_installation(installed):
+    tree, node = installed
+    (tree / "bin/program").write_text("new")
+
+    with changes_in(node.disk / "usr/bin") as changes:
+        product.install(node, tree)
+
+    assert [change for change in changes if change[1] in ("agent", "program")] == [("moved here", "agent"), ("moved here", "program")]
+    assert (node.disk / "bin/agent").read_text() == "new"
+
+
+def test_an_installation_keeps_modes_and_links_even_after_an_interrupted_one(installed):
+    tree, node = installed
+    (node.disk / "bin/.agent.new").symlink_to("program")
+
     product.install(node, tree)
 
-    with ThreadPoolExecutor() as pool:
-        installing = pool.submit(lambda: [product.install(node, tree) for _ in range(100)])
-        while not installing.done():
-            assert (node.disk / "ocf/kpatch").stat().st_size == len(content)
-        installing.result()
-    assert (node.disk / "ocf/kpatch").is_symlink() and (node.disk / "ocf/kpatch").read_bytes() == content
+    assert sorted(os.listdir(node.disk / "bin")) == ["agent", "program"]
+    assert (node.disk / "bin").is_symlink() and (node.disk / "bin/agent").is_symlink()
+    assert (node.disk / "bin/program").stat().st_mode & 0o777 == 0o750
 
 
 def test_what_a_killed_lab_left_behind_is_cleaned_up():

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import os
 import re
+from contextlib import contextmanager
 from pathlib import Path
+from typing import Iterator
 
 from .errors import LabError
 
@@ -22,14 +24,21 @@ def state_folder() -> Path:
     return folder
 
 
-def replace_file(path: Path, content: bytes, mode: int = 0o644) -> None:
-    """Renames a new file into place, because another program may be using the old one.
+@contextmanager
+def replacing(path: Path) -> Iterator[Path]:
+    """Gives the name for a new file or link, and then renames it into place. Another program may be using the old one.
 
     If a file is overwritten, programs can read half of it. If it is a library, programs that have loaded it crash."""
     fresh = path.with_name(f".{path.name}.new")
-    fresh.write_bytes(content)
-    fresh.chmod(mode)
+    fresh.unlink(missing_ok=True)
+    yield fresh
     fresh.replace(path)
+
+
+def replace_file(path: Path, content: bytes, mode: int = 0o644) -> None:
+    with replacing(path) as fresh:
+        fresh.write_bytes(content)
+        fresh.chmod(mode)
 
 
 class LabPlaces:

@@ -8,6 +8,7 @@ from pathlib import Path
 from .command import run
 from .errors import LabError
 from .node import Node
+from .places import replacing
 
 # The unit that the package enables.
 WORKER_UNIT = "pcmk-kpatch-run.service"
@@ -36,7 +37,6 @@ def copy_tree(tree: Path, root: Path) -> None:
         target = root / source.relative_to(tree)
         if source.is_dir() and not source.is_symlink():
             target.mkdir(source.stat().st_mode, exist_ok=True)
-            continue
-        fresh = target.with_name(f".{target.name}.new")
-        shutil.copy2(source, fresh, follow_symlinks=False)
-        fresh.replace(target)
+        else:
+            with replacing(target) as fresh:
+                shutil.copy2(source, fresh, follow_symlinks=False)
