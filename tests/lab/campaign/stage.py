@@ -173,8 +173,10 @@ class Stage:
         except LabError as error:
             self.outcome.wrong.append(str(error)[:6000])
         finally:
-            self._tidy()
             self.outcome.violations = self.laws.violations
+            # The repair boots nodes and cleans up failures, so afterwards the cause may be gone.
+            self._explain_if_failed()
+            self._tidy()
             self.outcome.looks = self.laws.polls
             self.outcome.seconds = round(time.monotonic() - began, 1)
         return self.outcome
@@ -332,6 +334,11 @@ class Stage:
             self._settle()
         except LabError as error:
             self.outcome.wrong.append(f"the cluster could not be repaired afterwards: {str(error)[:6000]}")
+            self._explain_if_failed()
+
+    def _explain_if_failed(self) -> None:
+        if not self.outcome.passed:
+            print(self.lab.explain(AssertionError(as_text(self.outcome))))
 
     def _settle(self) -> None:
         lab, rollout = self.lab, self.rollout
