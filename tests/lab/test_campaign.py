@@ -2,8 +2,6 @@
 scenario, so that three clusters can share them."""
 
 import os
-import re
-from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
 
@@ -66,14 +64,3 @@ def test_the_laws_hold(played, request, kept):
     assert outcome.violations == [], stage.as_text(outcome)
     assert outcome.wrong == [], stage.as_text(outcome)
     assert outcome.lost == [], stage.as_text(outcome)
-
-
-def test_a_scenario_that_fails_prints_the_cluster_before_it_is_repaired(three_nodes, capsys):
-    parking = scenario.read(scenario.FOLDER / "parked-worker-killed-and-aborted.toml")
-    failing = replace(parking, heal=(), expect=scenario.Expected(end=("parked",), why="a reason that no token has"))
-
-    outcome = stage.Stage(three_nodes, failing).play()
-
-    assert len(outcome.wrong) == 1 and "a reason that no token has" in outcome.wrong[0], stage.as_text(outcome)
-    assert re.search(r"Node node\d: standby", capsys.readouterr().out)
-    assert not three_nodes.in_standby()

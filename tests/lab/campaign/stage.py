@@ -174,8 +174,6 @@ class Stage:
             self.outcome.wrong.append(str(error)[:6000])
         finally:
             self.outcome.violations = self.laws.violations
-            # The repair boots nodes and cleans up failures, so afterwards the cause may be gone.
-            self._explain_if_failed()
             self._tidy()
             self.outcome.looks = self.laws.polls
             self.outcome.seconds = round(time.monotonic() - began, 1)
@@ -324,21 +322,19 @@ class Stage:
     # Repair the cluster after any scenario.
 
     def _tidy(self) -> None:
-        for name in list(self._undo):
-            try:
-                self.undone(name)
-            except LabError as error:
-                self.outcome.wrong.append(f"{name}: {str(error)[:6000]}")
-        self.let_go()
-        try:
-            self._settle()
-        except LabError as error:
-            self.outcome.wrong.append(f"the cluster could not be repaired afterwards: {str(error)[:6000]}")
-            self._explain_if_failed()
-
-    def _explain_if_failed(self) -> None:
+        """Each step of the repair may remove the cause of a failure, so a diagnosis comes before the next step."""
         if not self.outcome.passed:
-            print(self.lab.explain(AssertionError(as_text(self.outcome))))
+            self._print_diagnosis()
+        steps = [*self._undo.items(), ("paused workers", self.let_go), ("the cluster", self._settle)]
+        for name, repair in steps:
+            try:
+                repair()
+            except LabError as error:
+                self.outcome.wrong.append(f"the repair failed ({name}): {str(error)[:6000]}")
+                self._print_diagnosis()
+
+    def _print_diagnosis(self) -> None:
+        print(self.lab.explain(AssertionError(as_text(self.outcome))))
 
     def _settle(self) -> None:
         lab, rollout = self.lab, self.rollout
