@@ -26,7 +26,7 @@ MARK = "PCMK_KPATCH_INSIDE"
 
 TOOL_PACKAGES = (
     # To build. Tests also build and sign kernel modules.
-    "gcc", "libc6-dev", "zlib1g-dev", "make", "git", "ca-certificates", "openssl",
+    "gcc", "libc6-dev", "make", "git", "ca-certificates", "openssl",
     # To make more trees, for nodes of other releases and for emulated machines. To run these machines.
     "mmdebstrap", "qemu-system-x86", "qemu-utils", "e2fsprogs", "zstd",
     # To run the tests in Python.
@@ -44,7 +44,7 @@ TOOLS = Tree("tools", "bookworm", TOOL_PACKAGES, parent=node_tree("bookworm"))
 # Each tree, and the space that it needs together with its parents.
 TREES = {
     # All that a cluster needs.
-    "core": (core_tree("bookworm"), "110 MB to download, 0.4 GB on disk"),
+    "core": (core_tree("bookworm"), "100 MB to download, 0.4 GB on disk"),
     "tools": (TOOLS, "250 MB to download, 2 GB on disk"),
     # A browser, to show and print reports.
     "browser": (Tree("browser", "bookworm", ("chromium", "poppler-utils"), parent=TOOLS), "440 MB to download, 4 GB on disk"),

@@ -31,6 +31,9 @@ CORE_PACKAGES = (
     "binutils", "gawk", "xz-utils",
 )
 
+# Debian 12's packages depend on these, but the demo does not use them. With Perl and SNMP, they are 13 MB to download.
+UNUSED_IN_DEMO = ("cluster-glue", "usrmerge")
+
 # Packages that some tests need on a node in addition.
 MORE_PACKAGES = (
     "libxml2-utils",
@@ -61,11 +64,13 @@ class Tree:
     folder: str = "base"
     # A tree to start from, with its packages.
     parent: Optional[Tree] = None
+    # Dependencies that are not installed. Only for a tree without a parent.
+    omitted: tuple = ()
 
     def path(self) -> Path:
         if self.release not in RELEASES:
             raise LabError(f"release {self.release!r}: one of {', '.join(RELEASES)}")
-        recipe = (RECIPE, self.release) + self.packages
+        recipe = (RECIPE, self.release) + self.packages + tuple(f"-{package}" for package in self.omitted)
         if self.variant != "minbase" or self.hooks:
             recipe += (self.variant,) + self.hooks
         if self.parent:
@@ -75,11 +80,13 @@ class Tree:
 
 
 def core_tree(release: str) -> Tree:
-    return Tree(f"core-{release}", release, CORE_PACKAGES)
+    return Tree(f"core-{release}", release, CORE_PACKAGES, omitted=UNUSED_IN_DEMO if release == "bookworm" else ())
 
 
 def node_tree(release: str) -> Tree:
-    return Tree(release, release, MORE_PACKAGES + ADMINISTRATORS_TOOLS, parent=core_tree(release))
+    """The nodes of the tests have all dependencies, like a user's nodes."""
+    core = core_tree(release)
+    return Tree(release, release, core.omitted + MORE_PACKAGES + ADMINISTRATORS_TOOLS, parent=core)
 
 
 def releases_of(text: str, members: int, remotes: int) -> list:
@@ -129,6 +136,29 @@ def ensure_tree(wanted: Tree, say=print) -> Path:
     return tree
 
 
+# $1 is the tree. apt checks these lists of packages, and downloads them again only if they are outdated.
+COPY_HOST_LISTS = """
+for list in /var/lib/apt/lists/*_InRelease /var/lib/apt/lists/*_Packages*; do
+    [ ! -f "$list" ] || cp -p "$list" "$1/var/lib/apt/lists/"
+done"""
+
+# $1 is the tree. An empty package satisfies the dependencies on the omitted ones, as with Debian's equivs.
+INSTALL_PLACEHOLDER = """
+set -eu
+package=$1/tmp/placeholder
+install -D -m 644 /dev/stdin "$package/DEBIAN/control" <<END
+Package: lab-placeholder
+Version: 1
+Architecture: all
+Maintainer: pcmk-kpatch
+Provides: {omitted}
+Description: stands in for packages that this tree omits
+END
+dpkg-deb --build "$package"
+dpkg --root="$1" --log=/dev/null --install "$package.deb"
+rm -r "$package" "$package".deb"""
+
+
 def _mmdebstrap(wanted: Tree, target: Path, log: Path) -> None:
     release = wanted.release
     sources = _debian_sources(release)
@@ -139,12 +169,15 @@ def _mmdebstrap(wanted: Tree, target: Path, log: Path) -> None:
         "--dpkgopt=path-exclude=/usr/share/man/*",
         "--dpkgopt=path-exclude=/usr/share/doc/*",
         "--dpkgopt=path-exclude=/usr/share/locale/*",
+        f"--setup-hook={COPY_HOST_LISTS}",
         "--include=" + ",".join(wanted.packages),
     ]
     command += [f"--aptopt={line}" for line in _apt_proxies()]
-    if release == "bullseye" or wanted.variant == "extract":
-        # The stand-ins need /sbin to be /usr/sbin. Installing the packages does that from bookworm on.
+    if release == "bullseye" or wanted.variant == "extract" or "usrmerge" in wanted.omitted:
+        # The stand-ins need /sbin to be /usr/sbin. In all other trees, a package does that.
         command.append('--setup-hook=for d in bin sbin lib lib64; do mkdir -p "$1/usr/$d" && ln -s "usr/$d" "$1/$d"; done')
+    if wanted.omitted:
+        command.append("--setup-hook=" + INSTALL_PLACEHOLDER.format(omitted=", ".join(wanted.omitted)))
     command += [f"--extract-hook={hook}" for hook in wanted.hooks]
     command += ["--customize-hook=rm -rf \"$1\"/var/lib/apt/lists/* \"$1\"/var/cache/apt/*.bin", release, str(target), "-"]
     _logged(command, log, "\n".join(sources) + "\n")
