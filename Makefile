@@ -64,10 +64,11 @@ deps: ## install what building needs (Debian 12, as root); quick if all is there
 build: $(PRODUCT) ## the two native programs, in out/
 
 # publish FOLDER [OPTION…]
+# TieredPGO only affects the compilers. They end before it pays to profile them.
 define publish
 	for project in $(PROJECTS); do \
-	    dotnet publish $$project -c Release -r $(RID) --nologo -v quiet -p:PublishDir=$(CURDIR)/$(1)/ \
-	        $(PUBLISH_OPTIONS) $(2) || exit; done
+	    DOTNET_TieredPGO=0 dotnet publish $$project -c Release -r $(RID) --nologo -v quiet \
+	        -p:PublishDir=$(CURDIR)/$(1)/ $(PUBLISH_OPTIONS) $(2) || exit; done
 endef
 
 $(PRODUCT): $(SOURCES)
