@@ -4,11 +4,27 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from nodelab.command import run
+from nodelab.rootfs import UNUSED_IN_DEMO, Tree, core_tree, ensure_tree, node_tree
+
 INSIDE = Path(__file__).resolve().parent.parent / "inside"
 
 
 def inside(*arguments, before=()):
     return subprocess.run([*before, INSIDE, *arguments], capture_output=True, text=True, timeout=600)
+
+
+def packages_in(tree: Tree) -> set:
+    listed = run(["dpkg-query", f"--admindir={ensure_tree(tree)}/var/lib/dpkg", "--show", "--showformat=${Package} "])
+    return set(listed.stdout.split())
+
+
+def test_only_the_nodes_of_the_demo_omit_packages():
+    # With Perl or SNMP, make demo downloads more than 150 MB on a machine without a compiler.
+    omitted = {*UNUSED_IN_DEMO, "perl", "libsnmp-base"}
+
+    assert omitted & packages_in(core_tree("bookworm")) == set()
+    assert omitted <= packages_in(node_tree("bookworm"))
 
 
 def test_files_and_processes_are_gone_when_the_command_ends():
