@@ -324,17 +324,17 @@ class Stage:
     def _tidy(self) -> None:
         """Each step of the repair may remove the cause of a failure, so a diagnosis comes before the next step."""
         if not self.outcome.passed:
-            self._print_diagnosis()
+            self._print_diagnosis(as_text(self.outcome))
         steps = [*self._undo.items(), ("paused workers", self.let_go), ("the cluster", self._settle)]
         for name, repair in steps:
             try:
                 repair()
             except LabError as error:
                 self.outcome.wrong.append(f"the repair failed ({name}): {str(error)[:6000]}")
-                self._print_diagnosis()
+                self._print_diagnosis(self.outcome.wrong[-1])
 
-    def _print_diagnosis(self) -> None:
-        print(self.lab.explain(AssertionError(as_text(self.outcome))))
+    def _print_diagnosis(self, failure: str) -> None:
+        print(self.lab.explain(AssertionError(failure)))
 
     def _settle(self) -> None:
         lab, rollout = self.lab, self.rollout
