@@ -136,9 +136,11 @@ def ensure_tree(wanted: Tree, say=print) -> Path:
     return tree
 
 
+HOST_LISTS = Path("/var/lib/apt/lists")
+
 # $1 is the tree. apt checks these lists of packages, and downloads them again only if they are outdated.
 COPY_HOST_LISTS = """
-for list in /var/lib/apt/lists/*_InRelease /var/lib/apt/lists/*_Packages*; do
+for list in {lists}/*_InRelease {lists}/*_Packages*; do
     [ ! -f "$list" ] || cp -p "$list" "$1/var/lib/apt/lists/"
 done"""
 
@@ -169,7 +171,7 @@ def _mmdebstrap(wanted: Tree, target: Path, log: Path) -> None:
         "--dpkgopt=path-exclude=/usr/share/man/*",
         "--dpkgopt=path-exclude=/usr/share/doc/*",
         "--dpkgopt=path-exclude=/usr/share/locale/*",
-        f"--setup-hook={COPY_HOST_LISTS}",
+        "--setup-hook=" + COPY_HOST_LISTS.format(lists=HOST_LISTS),
         "--include=" + ",".join(wanted.packages),
     ]
     command += [f"--aptopt={line}" for line in _apt_proxies()]
