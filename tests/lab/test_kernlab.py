@@ -42,6 +42,10 @@ def test_the_machine_has_debians_kernel_and_no_patch(machine):
     assert machine.patches() == [] and machine.taint() == ""
 
 
+def test_the_clock_does_not_use_a_frequency_that_was_measured_at_boot(machine):
+    assert machine.on(["cat", "/sys/devices/system/clocksource/clocksource0/current_clocksource"]).stdout == "hpet\n"
+
+
 def test_instant_is_visible_and_can_be_removed(machine):
     before = machine.cmdline()
     assert machine.insert("instant").ok

@@ -21,9 +21,13 @@ DEVICES = ("virtio_pci", "virtio_blk", "virtio_net", "virtio_console", "ext4", "
 #
 # With DOTNET_PROCESSOR_COUNT=1, .NET does not spin before it waits. QEMU switches to the other processor at each PAUSE
 # instruction: see do_pause() in its misc_helper.c. If that one is busy, a spin of microseconds can take seconds.
-ARGUMENTS = ("console=ttyS0 panic=0 loglevel=5 net.ifnames=0 mitigations=off tsc=reliable audit=0 norandmaps "
+#
+# The host can pause QEMU while the kernel measures its timers. Then pit_calibrate_tsc() can return a frequency that is
+# 30 times too low. With tsc=unstable, the clock uses the HPET, whose frequency is known. no_timer_check skips a test of
+# the timer interrupt, which can also fail after such a pause.
+ARGUMENTS = ("console=ttyS0 panic=0 loglevel=5 net.ifnames=0 mitigations=off audit=0 norandmaps "
              "random.trust_cpu=on init_on_alloc=0 ipv6.disable=1 security=selinux selinux=1 systemd.show_status=0 "
-             "systemd.setenv=DOTNET_PROCESSOR_COUNT=1")
+             "systemd.setenv=DOTNET_PROCESSOR_COUNT=1 tsc=unstable no_timer_check")
 
 # The machine's second disk is a tar archive with the files of this node. They must be unpacked before systemd starts.
 INIT = """#!/bin/busybox sh
