@@ -23,7 +23,7 @@ OTHER, OTHER_POINT = "/dev/vdd", "/mnt"
 
 WRITER = f"""
 pcs resource create writer ocf:heartbeat:anything binfile=/usr/lib/kernlab/writer cmdline_options={POINT} pidfile={WRITER_PID} user=root \\
-    op start timeout=90s op stop timeout=90s op monitor interval=120s timeout=90s clone interleave=true
+    op start timeout=90s op stop timeout=300s op monitor interval=120s timeout=90s clone interleave=true
 pcs constraint order start storage-clone then writer-clone
 pcs constraint colocation add writer-clone with storage-clone
 """

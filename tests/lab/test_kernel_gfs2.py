@@ -19,15 +19,6 @@ from test_kernel_rollout import boots, fenced, wait_back
 
 RELEASE = os.environ.get("PCMK_KPATCH_GFS2_RELEASE") or "bookworm"
 UNMANAGED = "no cluster resource on node2 manages it"
-MOUNT = f"mount -t gfs2 {OTHER} {OTHER_POINT}"
-# The worker is paused until dlm_controld has refused to stop.
-MOUNT_UNNOTICED = f"""
-since=$(date +%s)
-systemctl kill --kill-who=main --signal=STOP pcmk-kpatch-run.service
-{MOUNT}
-until journalctl --identifier=dlm_controld --since=@$since | grep -q 'shutdown ignored'; do sleep 2; done
-systemctl kill --kill-who=main --signal=CONT pcmk-kpatch-run.service
-"""
 
 
 @pytest.fixture(scope="module")
@@ -43,6 +34,8 @@ def rollout():
 
 @pytest.fixture(autouse=True)
 def whole(rollout):
+    # If an earlier test failed during a run, that run may still halt the rollout.
+    rollout.lab.wait_until("no run holds the token", lambda: not rollout.token().startswith("held"), 300)
     assert not rollout.token().startswith(("halted", "parked")), "an earlier test has left the rollout stopped"
     rollout.fenced_before = len(rollout.lab.fences())
     rollout.wait_writing()
@@ -59,7 +52,7 @@ def clocks(rollout) -> dict:
 
 
 def mount(rollout, index: int) -> None:
-    rollout.lab.on(index, MOUNT, timeout=120)
+    rollout.lab.on(index, f"mount -t gfs2 {OTHER} {OTHER_POINT}", timeout=120)
 
 
 def umount(rollout, index: int) -> None:
@@ -151,28 +144,57 @@ def test_a_file_system_mounted_just_before_the_standby_is_noticed(rollout):
     assert fenced(rollout) == []
 
 
-def run_during_drain(rollout, patch: str, script: str) -> None:
-    """Installs the patch on node2, and runs the script there as soon as the drain has stopped the writer.
-
-    The node itself waits for that. If the test asked from outside, the storage might be stopped before it answers."""
-    writer = rollout.lab.on(2, ["cat", WRITER_PID]).stdout.strip()
+def start_paused_drain(rollout, patch: str) -> None:
+    """Installs the patch on node2, and waits for its drain. The storage does not stop before continue_drain()."""
+    # The agent waits for the paused writer during two thirds of its stop timeout.
+    rollout.lab.on(2, f"kill -STOP $(cat {WRITER_PID})")
     rollout.install(patch, [2])
-    rollout.lab.on(2, f"set -e; tail --follow --sleep-interval=0.2 --pid={writer} /dev/null; {script}", timeout=600)
+    rollout.lab.on(2, "until pgrep -f '/anything stop$'; do sleep 2; done", timeout=600)
 
 
-@pytest.mark.parametrize("patch, script", [("later1", MOUNT), ("later2", MOUNT_UNNOTICED)],
-                         ids=["noticed-at-once", "noticed-when-dlm-stops"])
-def test_a_file_system_mounted_during_the_drain_ends_it_without_a_fence(rollout, patch, script):
-    lab, before, journal_length = rollout.lab, boots(rollout), len(rollout.journal(2))
-    run_during_drain(rollout, patch, script)
-    advice = lab.wait_until(
+def continue_drain(rollout) -> None:
+    rollout.lab.on(2, f"kill -CONT $(cat {WRITER_PID})")
+
+
+def wait_for_advice(rollout, journal_length: int) -> str:
+    """Waits until the run on node2 names a command to type after the umount, and returns it."""
+    return rollout.lab.wait_until(
         "the run says what to do",
-        lambda: re.search("When the lockspace is gone, run: (.*)", rollout.journal(2)[journal_length:]), 240)
+        lambda: re.search("When the lockspace is gone, run: (.*)", rollout.journal(2)[journal_length:]), 240)[1]
+
+
+def test_a_file_system_mounted_during_the_drain_ends_it_before_dlm_stops(rollout):
+    lab, before, journal_length = rollout.lab, boots(rollout), len(rollout.journal(2))
+    daemon = lab.on(2, "pidof dlm_controld").stdout
+    start_paused_drain(rollout, "later1")
+    mount(rollout, 2)
+    advice = wait_for_advice(rollout, journal_length)
+    run = run_in(rollout.token())
+    continue_drain(rollout)
+    lab.wait_until("the run has released the token", lambda: run not in rollout.token(), 600)
+    # The cluster is not stopping the daemon, so the command must do nothing. The mount still prevents the next drain.
+    assert lab.on(2, advice, check=False, timeout=120).exit_code == 1
+    assert lab.on(2, "pidof dlm_controld").stdout == daemon
     umount(rollout, 2)
-    typed = lab.on(2, advice[1], check=False, timeout=120)
-    print(f"exit code {typed.exit_code}: {advice[1]}")
-    if script == MOUNT_UNNOTICED:
-        assert typed.ok, typed
+    wait_until_patched(rollout, 2, 900)
+    assert fenced(rollout) == [] and boots(rollout) == before
+
+
+def test_if_dlm_has_refused_to_stop_the_named_commands_prevent_the_fence(rollout):
+    lab, before, journal_length = rollout.lab, boots(rollout), len(rollout.journal(2))
+    log = f"journalctl --identifier=dlm_controld --since=@{int(rollout.clock(2))}"
+    # The agent's killall also ends the daemon's helper process. If the daemon notices that first, it exits instead of
+    # refusing (docs/dev/gfs2.md). So end the helper now.
+    lab.on(2, "pkill --parent $(pgrep --oldest --exact dlm_controld)")
+    start_paused_drain(rollout, "later2")
+    lab.on(2, "systemctl kill --kill-who=main --signal=STOP pcmk-kpatch-run.service")
+    mount(rollout, 2)
+    continue_drain(rollout)
+    lab.on(2, f"until {log} | grep -q 'shutdown ignored'; do sleep 2; done", timeout=240)
+    lab.on(2, "systemctl kill --kill-who=main --signal=CONT pcmk-kpatch-run.service")
+    advice = wait_for_advice(rollout, journal_length)
+    umount(rollout, 2)
+    lab.on(2, advice, timeout=120)
     wait_until_patched(rollout, 2, 900)
     assert fenced(rollout) == [] and boots(rollout) == before
 
@@ -289,7 +311,8 @@ def test_a_lock_daemon_that_dies_in_the_drain_of_its_node(rollout):
     lab, before = rollout.lab, boots(rollout)
     forget(rollout)
     rollout.settle()
-    run_during_drain(rollout, "first", "killall -9 dlm_controld")
+    start_paused_drain(rollout, "first")
+    lab.on(2, "killall -9 dlm_controld")
     wait_back(rollout, 2, before)
     assert set(fenced(rollout)) == {"node2"}
     assert halting(rollout, 2)["verdict"] == "node-down" and rollout.in_standby() == []
