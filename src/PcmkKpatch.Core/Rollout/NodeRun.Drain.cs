@@ -65,8 +65,8 @@ public sealed partial class NodeRun
         // resources that are not stopping yet keep running.
         if (issues.Find(other => other.Id == Catalogue.DlmUnmanaged.Id) is { } unmanaged)
         {
-            // The agent ocf:pacemaker:controld sends SIGTERM only once, and dlm_controld ignores it while a lockspace
-            // is in use. But if the daemon ends while the cluster is not stopping it, the node is fenced.
+            // The agent ocf:pacemaker:controld sends SIGTERM only once, and dlm_controld usually ignores it while a
+            // lockspace is in use. But if the daemon ends while the cluster is not stopping it, the node is fenced.
             const string Later = "When the lockspace is gone, run: "
                 + "pgrep -f '/controld stop$' && killall -TERM dlm_controld";
             var warning = NodeState.JoinRemedy(unmanaged.Why, $"{unmanaged.Remedy}. {Later}");
