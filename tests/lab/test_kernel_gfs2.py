@@ -223,8 +223,8 @@ def test_a_warning_of_the_patched_code_counts_although_dlm_warned_before(rollout
     rollout.wait_token("halted", 600)
     rollout.wait_writing(600)
     assert rollout.in_standby() == [] and fenced(rollout) == []
-    rollout.change(soak="10s")
     resume_without_the_patch(rollout, 2)
+    rollout.change(soak="10s")
 
 
 def resume_without_the_patch(rollout, index: int) -> None:
@@ -274,8 +274,9 @@ def panic(rollout, drain: str) -> dict:
     rollout.check_files()
     found = waits(rollout, since, without=first)
     print(f"drain={drain}: node{first} panicked, and wrote again after {took} s; longest wait for a write on other nodes, in seconds: {found}")
-    rollout.change(drain="", gates="")
+    # Resume first. A change restarts the agent on all nodes, and the product's tools may then answer too late.
     resume_without_the_patch(rollout, first)
+    rollout.change(drain="", gates="")
     return found
 
 

@@ -37,7 +37,7 @@ SHARED_FILES = ("usr/sbin/fence_lab", "etc/systemd/journald.conf.d/lab.conf")
 
 # For shared disks: locking, GFS2 and volume groups.
 SHARED_MODULES = ("dlm", "gfs2", "dm_mod")
-SHARED_ENABLED = {"sysinit.target": ("kernlab-shared.service",), "multi-user.target": ("kernlab-scheduler.service",)}
+SHARED_ENABLED = {"sysinit.target": ("kernlab-shared.service",), "multi-user.target": ("kernlab-priority.service",)}
 # Only the cluster's agents may start these services. These are patterns for glob, because the links of the units lead
 # nowhere outside of the machine.
 SHARED_NOT_ENABLED = ("dlm.*", "lvm*.*")

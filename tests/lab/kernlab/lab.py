@@ -31,6 +31,10 @@ from .places import KernLabPlaces
 TOKEN = 10000
 TOTEM = ("consensus: 12000", "join: 500", "token_retransmits_before_loss_const: 20")
 
+# By default, corosync passes its token around 30 times after each message. Machines with shared disks are too busy for
+# that: see docs/dev/gfs2.md.
+SHARED_TOTEM = (*TOTEM, "seqno_unchanged_const: 2")
+
 # Otherwise, corosync would open the watchdog, and sbd could not use it.
 SECTIONS = ("resources {", "    watchdog_device: off", "}")
 
@@ -83,7 +87,7 @@ class KernLab(Driven):
             self._places.description.write_text(json.dumps({
                 "name": self.name, "nodes": nodes, "release": release, "memory": memory, "image": str(image.folder)}))
             self._say(f"{self.name}: {nodes} of {release}, kernel {image.kernel}")
-            self._lay_out(image, modules, Path(product) if product else None)
+            self._lay_out(image, modules, Path(product) if product else None, SHARED_TOTEM if shared else TOTEM)
             self._start_keeper()
             for name in self._names():
                 self._ask({"action": "boot", "node": name})
@@ -101,7 +105,7 @@ class KernLab(Driven):
             if machine and not machine.kill():
                 raise LabError(f"{path.parent.name}: its QEMU (pid {machine.pid}) cannot be killed")
 
-    def _lay_out(self, image: Image, modules: KernelModules, product: Optional[Path]) -> None:
+    def _lay_out(self, image: Image, modules: KernelModules, product: Optional[Path], totem: tuple) -> None:
         count = self.node_count
         furniture = self._places.furniture
         shutil.copytree(modules.folder, furniture / MODULES.lstrip("/"))
@@ -112,7 +116,7 @@ class KernLab(Driven):
         hosts = ["127.0.0.1 localhost"] + [f"{address(i)} {node_name(i)}" for i in range(1, count + 1)]
         files = {
             "etc/hosts": "\n".join(hosts) + "\n",
-            "etc/corosync/corosync.conf": cluster.corosync_conf(count, TOKEN, TOTEM, SECTIONS),
+            "etc/corosync/corosync.conf": cluster.corosync_conf(count, TOKEN, totem, SECTIONS),
             CIB: cluster.initial_cib(count, [self._description()["release"]], self.fenced),
         }
         for index in range(1, count + 1):
