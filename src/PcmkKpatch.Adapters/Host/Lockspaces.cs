@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Mono.Unix.Native;
 
 namespace PcmkKpatch.Host;
 
@@ -9,7 +10,8 @@ namespace PcmkKpatch.Host;
 /// table (CLUSTER:LOCKSPACE). This starts no process, and costs nearly nothing on a machine without DLM.
 /// </summary>
 /// <param name="root">The folder that holds sys and proc.</param>
-internal sealed partial class Lockspaces(string root = "/") : ILockspaces
+/// <param name="daemonSocket">The abstract socket of dlm_controld: DLMC_SOCK_PATH in its dlm_controld.h.</param>
+internal sealed partial class Lockspaces(string root = "/", string daemonSocket = "dlmc_sock") : ILockspaces
 {
     public const string Gfs2 = "gfs2";
 
@@ -28,6 +30,18 @@ internal sealed partial class Lockspaces(string root = "/") : ILockspaces
             Mounts = [.. SharedMounts(lockspaces)],
             Volumes = hasVolumes ? [.. Volumes()] : [],
         };
+    }
+
+    // A new connection is an event for the daemon's main loop. It needs no request. If the daemon is gone, or does not
+    // accept connections, there is nothing to wake.
+    public void WakeDaemon()
+    {
+        const UnixSocketFlags Flags = UnixSocketFlags.SOCK_CLOEXEC | UnixSocketFlags.SOCK_NONBLOCK;
+        var socket = Syscall.socket(UnixAddressFamily.AF_UNIX, UnixSocketType.SOCK_STREAM, Flags, 0);
+        if (socket < 0)
+            return;
+        _ = Syscall.connect(socket, new SockaddrUn(daemonSocket, linuxAbstractNamespace: true));
+        _ = Syscall.close(socket);
     }
 
     private IEnumerable<SharedMount> SharedMounts(IReadOnlyCollection<string> lockspaces)

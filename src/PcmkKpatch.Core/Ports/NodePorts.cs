@@ -394,4 +394,7 @@ public interface ILockspaces
 {
     /// <summary>Empty if the kernel has no DLM.</summary>
     LockspaceView Read();
+
+    /// <summary>Lets dlm_controld act on a signal that it has missed. Never waits, and never fails.</summary>
+    void WakeDaemon();
 }

@@ -53,6 +53,7 @@ public sealed partial class NodeRun
 
     private StepResult Drain(Run run, ClusterView view)
     {
+        WakeStoppingLockDaemon(run, view);
         // If the standby ended during a live migration, Pacemaker might stop the resource on both nodes and start it
         // again: pcmk__primitive_create_actions() in lib/pacemaker/pcmk_sched_primitive.c. So the time limit starts
         // again. This ends, because each migration has a timeout, and one that failed is not tried again. Only if a
@@ -152,6 +153,8 @@ public sealed partial class NodeRun
     private StepResult Confirm(Run run)
     {
         var view = ports.Cluster.Read();
+        // If the drain ended early, its stops may still be running.
+        WakeStoppingLockDaemon(run, view);
         // The standby can reappear after a partition heals, because the other side still had it.
         if (view.Local is { Online: true, Pending: false, Standby: true } && ports.Cluster.ReadStandby().IsOurs)
             return GoTo(run, Phase.Unstandby);
@@ -199,23 +202,6 @@ public sealed partial class NodeRun
             return null;
         var missing = Baseline.Missing(run.ResourceBaseline, view);
         return missing.Count > 0 ? string.Join("; ", missing) : null;
-    }
-
-    // The cluster only knows what the resource agents report, so also check the mounts and lockspaces themselves.
-    private string? FindMissingStorage(Run run, ClusterView view)
-    {
-        if (run.StorageBaseline.Count == 0)
-            return null;
-        try
-        {
-            var missing = StorageBaselines.Missing(
-                run.StorageBaseline, ports.Lockspaces.Read(), ports.Forecast.StorageResources, view);
-            return missing.Count > 0 ? string.Join("; ", missing) : null;
-        }
-        catch (ToolFailedException e)
-        {
-            return Catalogue.DlmUnknown.With(e.Message).Why;
-        }
     }
 
     // The resources are back. Check once more whether the node is healthy under its load.
@@ -380,10 +366,6 @@ public sealed partial class NodeRun
     // The node may only be unhealthy because another one was lost. Until corosync notices that, all seem to be online.
     private bool IsLossVisible(Run run) => Elapsed(run) >= s_shortWait
         && ports.Forecast.LossTimes(run.Node).DetectionTime.IsKnown(out var time, out _) && Elapsed(run) >= time;
-
-    private IReadOnlyList<Issue> CheckLockspaces(Run run, DrainMode drain) =>
-        LockspaceChecks.Check(
-            ports.Lockspaces, ports.Forecast, () => ports.Cluster.Read(), run.Policy, drain);
 
     // What was left of drain_timeout when the run entered its phase.
     private static TimeSpan TimeLeftToDrain(Run run)

@@ -305,6 +305,8 @@ public sealed class LockspaceChecksTests
 
         public LockspaceView Read() => Failing == nameof(Read) ? throw Sorry() : Seen;
 
+        public void WakeDaemon() => throw new AssertionException(nameof(WakeDaemon));
+
         public IReadOnlyList<string> OnlyStartsOn(string node) => throw new AssertionException("no gate asks for this");
 
         public IReadOnlyList<StorageResource> StorageResources() =>

@@ -112,6 +112,8 @@ internal sealed class SimPorts(World world, SimNode node)
     // Without DLM in the kernel, nothing is read, so nothing can fail.
     LockspaceView ILockspaces.Read() => world.Options.Shared ? Call("Lockspaces.Read", node.Locks) : LockspaceView.None;
 
+    void ILockspaces.WakeDaemon() => world.Cluster.Resources.WakeLockDaemon(node);
+
     LossTimes IImpactForecast.LossTimes(string name)
     {
         try
@@ -131,11 +133,9 @@ internal sealed class SimPorts(World world, SimNode node)
     IReadOnlyList<MoveConstraint> IImpactForecast.MoveConstraints() =>
         Call<IReadOnlyList<MoveConstraint>>("Forecast.MoveConstraints", () => []);
 
-    IReadOnlyList<CloneOrder> IImpactForecast.CloneOrders() =>
-        Call<IReadOnlyList<CloneOrder>>("Forecast.CloneOrders", () => []);
+    IReadOnlyList<CloneOrder> IImpactForecast.CloneOrders() => Call<CloneOrder[]>("Forecast.CloneOrders", () => []);
 
-    IReadOnlyList<FailCount> IImpactForecast.FailCounts() =>
-        Call<IReadOnlyList<FailCount>>("Forecast.FailCounts", () => []);
+    IReadOnlyList<FailCount> IImpactForecast.FailCounts() => Call<FailCount[]>("Forecast.FailCounts", () => []);
 
     KernelView IKernel.Read() => Call("Kernel.Read", () => node.Kernel.View());
 

@@ -102,7 +102,7 @@ internal sealed class SimCluster
     public bool IsDcIdle(Partition partition) =>
         HasDc(partition) && !partition.GraphRuns && !partition.Members.Exists(n => n.IsStopping)
         && !partition.MemberStates.ContainsValue(MemberState.Pending) && Resources.Next(partition) is null
-        && !partition.Members.Exists(n => n.Running.ContainsValue(SimResources.Migrating));
+        && !partition.Members.Exists(n => n.Running.Values.Any(SimResources.IsPending));
 
     private static bool HasDc(Partition partition) => partition.Dc is { } dc && partition.Members.Contains(dc);
 

@@ -33,6 +33,9 @@ internal sealed class SimResources(World world)
     /// <summary>The role of a resource during its live migration.</summary>
     public const string Migrating = "Migrating";
 
+    /// <summary>The role of a lock daemon that has missed the signal to stop.</summary>
+    public const string Stopping = "Stopping";
+
     public static readonly IReadOnlyList<SimResource> All =
     [
         new(Agent, ResourceKind.Clone),
@@ -49,6 +52,7 @@ internal sealed class SimResources(World world)
         .. All.Skip(1),
     ];
 
+    private readonly Dictionary<SimNode, TimeSpan> _stopTimeouts = [];
     private int _failedPromotions;
 
     public IReadOnlyList<SimResource> Configured =>
@@ -75,6 +79,12 @@ internal sealed class SimResources(World world)
     /// <summary>How long a live migration of "vip" takes. Zero: it is stopped, and started elsewhere.</summary>
     public TimeSpan MigrationTime { get; set; }
 
+    /// <summary>The lock daemon misses the signal to stop. It only ends if it is woken before the timeout.</summary>
+    public bool LockDaemonMissesSignal { get; set; }
+
+    /// <summary>The DC waits for the end of an action.</summary>
+    public static bool IsPending(string role) => role is Migrating or Stopping;
+
     public void StartAll(Partition partition)
     {
         while (Next(partition) is { } action)
@@ -97,6 +107,12 @@ internal sealed class SimResources(World world)
         if (role is null && (StopWillFail.Remove(resource.Id) || IsKeptByLocks(node, resource)))
         {
             world.Cluster.Membership.StopFailed(partition, node);
+            return;
+        }
+
+        if (role is null && resource.Id == LockDaemon && LockDaemonMissesSignal)
+        {
+            MissSignal(node);
             return;
         }
 
@@ -157,6 +173,35 @@ internal sealed class SimResources(World world)
         });
     }
 
+    private void MissSignal(SimNode node)
+    {
+        node.Running[LockDaemon] = Stopping;
+        var timeout = _stopTimeouts[node] = world.Now + Timing.LockDaemonStop;
+        node.After(Timing.LockDaemonStop, () =>
+        {
+            if (!IsLockDaemonStopping(node) || _stopTimeouts[node] != timeout)
+                return;
+            node.Running[LockDaemon] = "Started";
+            world.Laws.Mark("fenced for a missed signal");
+            if (node.Partition is { } partition)
+                world.Cluster.Membership.StopFailed(partition, node);
+        });
+    }
+
+    /// <summary>A daemon that has missed the signal ends now. If a lockspace is in use, that fences its node.</summary>
+    public void WakeLockDaemon(SimNode node)
+    {
+        if (!IsLockDaemonStopping(node) || node.Partition is not { } partition)
+            return;
+        node.Running.Remove(LockDaemon);
+        world.Laws.Mark("lock daemon woken");
+        if (node.MountedByHand.Count > 0)
+            world.Cluster.Membership.StopFailed(partition, node);
+        world.Cluster.Changed(partition);
+    }
+
+    private static bool IsLockDaemonStopping(SimNode node) => node.Running.GetValueOrDefault(LockDaemon) == Stopping;
+
     /// <summary>The DC must still stop something there before the node can leave the cluster.</summary>
     public bool HasToStop(Partition partition, SimNode node) => !partition.Cib.InMaintenance(node.Name)
         && Configured.Any(r => node.Running.ContainsKey(r.Id) && IsManaged(partition, r));
@@ -193,7 +238,7 @@ internal sealed class SimResources(World world)
             foreach (var resource in Configured.Where(r => IsManaged(partition, r)))
             {
                 if (node.Running.TryGetValue(resource.Id, out var role)
-                    && role != Migrating
+                    && !IsPending(role)
                     && !IsNeeded(node, resource)
                     && !(MayRun(partition, node) && IsWanted(partition, resource))
                     && !WillNotStop.Contains(resource.Id))
@@ -228,7 +273,7 @@ internal sealed class SimResources(World world)
         {
             if (MayStart(partition, node, resource)
                 && !node.Running.ContainsKey(resource.Id)
-                && (resource.Id != FileSystem || node.Running.ContainsKey(LockDaemon)))
+                && (resource.Id != FileSystem || node.Running.GetValueOrDefault(LockDaemon) == "Started"))
                 return new GraphAction(node, resource, role);
         }
 
@@ -325,7 +370,8 @@ internal sealed class SimResources(World world)
             Agent = resource.Id switch
             {
                 Agent => "ocf:pcmk:kpatch",
-                LockDaemon => "ocf:pacemaker:controld",
+                // As Pacemaker 2.0 writes it. The kernel lab has the newer form.
+                LockDaemon => "ocf::pacemaker:controld",
                 FileSystem => "ocf:heartbeat:Filesystem",
                 _ when resource.Fences is not null => "stonith:fence_lab",
                 _ => "ocf:pacemaker:Dummy",

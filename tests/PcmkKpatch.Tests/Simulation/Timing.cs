@@ -24,6 +24,9 @@ internal static class Timing
     /// <summary>One action of the DC: a start, a stop or a promotion.</summary>
     public static readonly TimeSpan Action = TimeSpan.FromMilliseconds(400);
 
+    /// <summary>The timeout for the stop of the lock daemon, as Red Hat's guide sets it.</summary>
+    public static readonly TimeSpan LockDaemonStop = TimeSpan.FromSeconds(100);
+
     public static readonly TimeSpan PatchTransition = TimeSpan.FromMilliseconds(1200);
     public static readonly TimeSpan ErrorSoon = TimeSpan.FromMilliseconds(900);
     public static readonly TimeSpan ErrorInSoak = TimeSpan.FromSeconds(3);

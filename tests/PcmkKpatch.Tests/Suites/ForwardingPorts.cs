@@ -57,6 +57,8 @@ internal class ForwardingRehearsals(IRehearsalStore inner) : IRehearsalStore
 internal class ForwardingLockspaces(ILockspaces inner) : ILockspaces
 {
     public virtual LockspaceView Read() => inner.Read();
+
+    public virtual void WakeDaemon() => inner.WakeDaemon();
 }
 
 internal class ForwardingKernel(IKernel inner) : IKernel

@@ -8,6 +8,7 @@ namespace PcmkKpatch.Tests.Suites;
 public sealed class LockspaceTests
 {
     private const string Fenced = "fenced for a lockspace";
+    private const string Woken = "lock daemon woken";
 
     private static WorldOptions Shared(Policy? policy = null) =>
         new() { Shared = true, Policy = policy ?? Timing.Policy };
@@ -26,6 +27,16 @@ public sealed class LockspaceTests
         var active = story.A.Running.Count;
         story.Until(() => story.A.Running.Count < active, "its resources are stopping");
         return story.World.Admin.Mount(story.A)!;
+    }
+
+    // The action runs when the lock daemon has missed the signal to stop, before the run notices that.
+    private static Story MissSignal(Action<Story> then)
+    {
+        var story = new Story(Shared());
+        story.World.Cluster.Resources.LockDaemonMissesSignal = true;
+        return story.OnlyPatch(story.A).When(
+            call => call.Node == story.A && story.A.Running.ContainsValue(SimResources.Stopping),
+            _ => then(story));
     }
 
     [Test]
@@ -117,6 +128,58 @@ public sealed class LockspaceTests
 
         Assert.That(story.World.Laws.Marks.Keys, Does.Contain(Fenced).And.Not.Contain("load"));
         story.ExpectEnd(Verdict.NodeDown, TokenState.Halted);
+    }
+
+    [Test]
+    public void a_lock_daemon_that_misses_the_signal_to_stop_is_woken()
+    {
+        var story = MissSignal(_ => { });
+
+        story.UntilFirstRunEnded();
+
+        story.ExpectEnd(Verdict.Patched, TokenState.Free);
+        Assert.That(story.World.Laws.Marks.Keys, Does.Contain(Woken));
+        Assert.That(story.A.BootCount, Is.EqualTo(1));
+    }
+
+    [Test]
+    public void the_lock_daemon_is_also_woken_if_the_drain_has_ended_early()
+    {
+        var story = MissSignal(missed =>
+        {
+            missed.World.Faults = new Unreadable(missed.A, Phase.Drain);
+            missed.A.IsAbortRequested = true;
+        });
+
+        story.UntilFirstRunEnded();
+
+        story.ExpectEnd(Verdict.Aborted, TokenState.Halted);
+        Assert.That(story.World.Laws.Marks.Keys, Does.Contain(Woken));
+        Assert.That(story.A.BootCount, Is.EqualTo(1));
+    }
+
+    [Test]
+    public void the_lock_daemon_is_not_woken_while_a_lockspace_is_in_use()
+    {
+        var story = MissSignal(missed => missed.World.Admin.Mount(missed.A));
+
+        story.UntilReported(story.A, "returns to service");
+        Assert.That(story.World.Laws.Marks.Keys, Does.Not.Contain(Woken));
+        story.World.Admin.Unmount(story.A, story.A.MountedByHand[0]);
+        story.UntilFirstRunEnded();
+
+        story.ExpectEnd(Verdict.Refused, TokenState.Free);
+        Assert.That(story.A.BootCount, Is.EqualTo(1));
+    }
+
+    [Test]
+    public void the_lock_daemon_is_not_woken_while_the_lockspaces_are_unknown()
+    {
+        var story = MissSignal(missed => missed.A.FailingTool = ("Lockspaces", TimeSpan.MaxValue));
+
+        story.Until(() => story.A.BootCount == 2, "its node was fenced");
+
+        Assert.That(story.World.Laws.Marks.Keys, Does.Contain("fenced for a missed signal").And.Not.Contain(Woken));
     }
 
     [Test]

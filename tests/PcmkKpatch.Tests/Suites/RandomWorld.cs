@@ -55,6 +55,7 @@ internal static class RandomWorld
         // Longer than drain_timeout, unless that has its default.
         if (more.Next(8) == 0)
             world.Cluster.Resources.MigrationTime = Timing.Policy.DrainTimeout + TimeSpan.FromSeconds(5);
+        world.Cluster.Resources.LockDaemonMissesSignal = more.Next(4) == 0;
         return world;
     }
 

@@ -39,6 +39,7 @@ public sealed class RandomWorldTests
             "down without a run",
             "load",
             "live migration cut off",
+            "lock daemon woken",
             "resumed",
             "token taken away",
             "token overwritten",

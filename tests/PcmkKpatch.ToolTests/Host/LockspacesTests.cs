@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using PcmkKpatch.ToolTests.Livepatch;
 
 namespace PcmkKpatch.ToolTests.Host;
@@ -10,6 +11,7 @@ namespace PcmkKpatch.ToolTests.Host;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class LockspacesTests : IDisposable
 {
+    private const int Backlog = 5;
     private const string MountInfo = "proc/self/mountinfo";
 
     private const string Usual =
@@ -33,6 +35,45 @@ internal sealed class LockspacesTests : IDisposable
         Assert.That(Seen, Is.SameAs(LockspaceView.None));
         Directory.CreateDirectory(_files.At("sys/kernel/dlm"));
         Assert.That(Seen, Is.SameAs(LockspaceView.None), "the modules stay loaded when the last lockspace is gone");
+    }
+
+    [Test]
+    public void waking_the_daemon_connects_to_it_and_sends_nothing()
+    {
+        var name = Guid.NewGuid().ToString();
+        using var daemon = Listen(name);
+
+        new Lockspaces(_files.Root, name).WakeDaemon();
+
+        using var connection = daemon.Accept();
+        connection.Blocking = false;
+        Assert.That(connection.Receive(new byte[1]), Is.Zero);
+    }
+
+    [Test]
+    public async Task waking_does_not_wait_for_a_daemon_that_is_gone_or_accepts_nothing()
+    {
+        var name = Guid.NewGuid().ToString();
+        var lockspaces = new Lockspaces(_files.Root, name);
+        lockspaces.WakeDaemon();
+        using var daemon = Listen(name);
+
+        var waking = Task.Run(() =>
+        {
+            for (var i = 0; i < 10 * Backlog; i++)
+                lockspaces.WakeDaemon();
+        });
+
+        await waking.WaitAsync(TimeSpan.FromMinutes(2));
+    }
+
+    // Like setup_listener() in dlm_controld/main.c.
+    private static Socket Listen(string name)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
+        socket.Bind(new UnixDomainSocketEndPoint($"\0{name}"));
+        socket.Listen(Backlog);
+        return socket;
     }
 
     [Test]
