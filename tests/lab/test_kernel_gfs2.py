@@ -20,6 +20,14 @@ from test_kernel_rollout import boots, fenced, wait_back
 RELEASE = os.environ.get("PCMK_KPATCH_GFS2_RELEASE") or "bookworm"
 UNMANAGED = "no cluster resource on node2 manages it"
 
+# The agent's next stop sends its signal to the second thread of dlm_controld, so the main thread misses it.
+KILLALL = """#!/bin/sh
+[ "$*" = "-TERM dlm_controld" ] || exec /usr/bin/killall "$@"
+rm "$0"
+daemon=$(pgrep --oldest --exact dlm_controld)
+kill -TERM $(ls /proc/$daemon/task | grep -vx $daemon)
+"""
+
 
 @pytest.fixture(scope="module")
 def rollout():
@@ -78,7 +86,9 @@ def test_a_rollout_succeeds_and_no_writer_fails(rollout):
     before, since, failed = boots(rollout), clocks(rollout), rollout.failed_operations()
     with Observer(rollout, interval=3) as observer:
         rollout.install("first")
-        rollout.wait_done(1200)
+        for index in rollout.nodes:
+            wait_until_patched(rollout, index, 1200)
+        rollout.wait_done()
     rollout.wait_writing()
     assert observer.violations == [] and set(observer.holders) == {"node1", "node2", "node3"}
     assert fenced(rollout) == [] and boots(rollout) == before
@@ -180,12 +190,17 @@ def test_a_file_system_mounted_during_the_drain_ends_it_before_dlm_stops(rollout
     assert fenced(rollout) == [] and boots(rollout) == before
 
 
+def end_helper(rollout) -> None:
+    """Ends the helper process of dlm_controld on node2."""
+    rollout.lab.on(2, "pkill --parent $(pgrep --oldest --exact dlm_controld)")
+
+
 def test_if_dlm_has_refused_to_stop_the_named_commands_prevent_the_fence(rollout):
     lab, before, journal_length = rollout.lab, boots(rollout), len(rollout.journal(2))
     log = f"journalctl --identifier=dlm_controld --since=@{int(rollout.clock(2))}"
     # The agent's killall also ends the daemon's helper process. If the daemon notices that first, it exits instead of
     # refusing (docs/dev/gfs2.md). So end the helper now.
-    lab.on(2, "pkill --parent $(pgrep --oldest --exact dlm_controld)")
+    end_helper(rollout)
     start_paused_drain(rollout, "later2")
     lab.on(2, "systemctl kill --kill-who=main --signal=STOP pcmk-kpatch-run.service")
     mount(rollout, 2)
@@ -196,6 +211,17 @@ def test_if_dlm_has_refused_to_stop_the_named_commands_prevent_the_fence(rollout
     umount(rollout, 2)
     lab.on(2, advice, timeout=120)
     wait_until_patched(rollout, 2, 900)
+    assert fenced(rollout) == [] and boots(rollout) == before
+
+
+def test_a_lock_daemon_that_misses_the_signal_to_stop_causes_no_fence(rollout):
+    lab, before = rollout.lab, boots(rollout)
+    # The real killall ends the helper, too. Otherwise its next report would wake the daemon.
+    end_helper(rollout)
+    lab.on(2, "install /dev/stdin /usr/local/sbin/killall", stdin=KILLALL)
+    rollout.install("later3", [2])
+    wait_until_patched(rollout, 2, 900)
+    assert not lab.on(2, "test -e /usr/local/sbin/killall", check=False).ok, "the agent has not used this killall"
     assert fenced(rollout) == [] and boots(rollout) == before
 
 
