@@ -8,6 +8,7 @@ namespace PcmkKpatch.Host;
 /// Reads this node's distributed locks from the kernel's own files. /sys/kernel/dlm has a folder for each lockspace,
 /// and /proc/self/mountinfo has the mounts. /sys/fs/gfs2 has a folder for each GFS2 file system, named by its lock
 /// table (CLUSTER:LOCKSPACE). This starts no process, and costs nearly nothing on a machine without DLM.
+/// It can also wake dlm_controld.
 /// </summary>
 /// <param name="root">The folder that holds sys and proc.</param>
 /// <param name="daemonSocket">The abstract socket of dlm_controld: DLMC_SOCK_PATH in its dlm_controld.h.</param>
