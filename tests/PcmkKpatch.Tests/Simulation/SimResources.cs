@@ -191,6 +191,7 @@ internal sealed class SimResources(World world)
     /// <summary>A daemon that has missed the signal ends now. If a lockspace is in use, that fences its node.</summary>
     public void WakeLockDaemon(SimNode node)
     {
+        world.Laws.Mark("connected to the lock daemon");
         if (!IsLockDaemonStopping(node) || node.Partition is not { } partition)
             return;
         node.Running.Remove(LockDaemon);

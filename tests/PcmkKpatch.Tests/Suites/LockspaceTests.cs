@@ -9,6 +9,7 @@ public sealed class LockspaceTests
 {
     private const string Fenced = "fenced for a lockspace";
     private const string Woken = "lock daemon woken";
+    private const string Connected = "connected to the lock daemon";
 
     private static WorldOptions Shared(Policy? policy = null) =>
         new() { Shared = true, Policy = policy ?? Timing.Policy };
@@ -138,8 +139,19 @@ public sealed class LockspaceTests
         story.UntilFirstRunEnded();
 
         story.ExpectEnd(Verdict.Patched, TokenState.Free);
-        Assert.That(story.World.Laws.Marks.Keys, Does.Contain(Woken));
+        Assert.That(story.World.Laws.Marks.Keys, Does.Contain(Connected).And.Contain(Woken));
         Assert.That(story.A.BootCount, Is.EqualTo(1));
+    }
+
+    [Test]
+    public void a_lock_daemon_that_stops_by_itself_is_left_alone()
+    {
+        var story = new Story(Shared());
+
+        story.OnlyPatch(story.A).UntilFirstRunEnded();
+
+        story.ExpectEnd(Verdict.Patched, TokenState.Free);
+        Assert.That(story.World.Laws.Marks.Keys, Does.Not.Contain(Connected));
     }
 
     [Test]
