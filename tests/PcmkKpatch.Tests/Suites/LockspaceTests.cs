@@ -144,7 +144,7 @@ public sealed class LockspaceTests
     }
 
     [Test]
-    public void a_lock_daemon_that_stops_by_itself_is_left_alone()
+    public void the_run_does_not_connect_to_the_lock_daemon_without_a_pending_stop()
     {
         var story = new Story(Shared());
 
