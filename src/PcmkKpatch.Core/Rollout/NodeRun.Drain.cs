@@ -335,38 +335,6 @@ public sealed partial class NodeRun
         .. LockspaceChecks.CheckRemaining(ports.Lockspaces, ports.Forecast, view, run.Drain, run.StorageBaseline),
     ];
 
-    // Null if the unhealthy node may be rebooted now. If it must not be rebooted, it is parked.
-    private StepResult? WaitBeforeRollback(Run run)
-    {
-        var isLossVisible = IsLossVisible(run);
-        var view = ports.Cluster.Read(asksDc: isLossVisible);
-        List<Issue> issues =
-        [
-            // If another node is down, the rest may lose quorum without this one, and stop all services.
-            .. ClusterChecks.Check(view),
-            // The node was not drained, so the reboot stops everything on it. That may fence it, and the cause may be
-            // new.
-            .. run.Drain == DrainMode.None ? CheckLockspaces(run, DrainMode.Standby) : [],
-        ];
-        if (issues is not [var issue, ..])
-        {
-            // A DC that has just crashed does not answer, but crm_mon still names it. One that never gets idle tries
-            // to start something again and again, and may need this node for that.
-            return isLossVisible && (view.IsDcIdle || Elapsed(run) > s_idleTimeout)
-                ? null
-                : StepResult.Wait(run, s_idlePoll, "before the reboot, making sure that no other node was lost");
-        }
-
-        // Without a DC, it is unknown whether another node is down. Usually, a new one is elected within seconds.
-        return issue.Id == Catalogue.ClusterDc.Id || issue.Id == Catalogue.DlmUnknown.Id
-            ? StepResult.Wait(run, s_idlePoll, issue.Why)
-            : LeaveParked(run with { Reason = $"{run.Reason}; not rebooted, because {issue}" });
-    }
-
-    // The node may only be unhealthy because another one was lost. Until corosync notices that, all seem to be online.
-    private bool IsLossVisible(Run run) => Elapsed(run) >= s_shortWait
-        && ports.Forecast.LossTimes(run.Node).DetectionTime.IsKnown(out var time, out _) && Elapsed(run) >= time;
-
     // What was left of drain_timeout when the run entered its phase.
     private static TimeSpan TimeLeftToDrain(Run run)
     {

@@ -302,36 +302,6 @@ public sealed partial class NodeRun
         return GoTo(run, phase);
     }
 
-    private StepResult RollBack(Run run)
-    {
-        if (ports.Host.IsAbortRequested())
-            return ReturnToService(run);
-        if (Elapsed(run) > s_rebootTimeout)
-        {
-            var reason = $"{run.Reason}; {run.Node} did not reboot within {Seconds(s_rebootTimeout)}";
-            return LeaveParked(run with { Reason = reason });
-        }
-
-        // While the run waits, you may end the standby. Then the node has its services again, so it must not go down.
-        if (FindEndOfStandby(run, ports.Cluster.Read(asksDc: false)) is { } end)
-            return ReturnToService(run with { Reason = $"{run.Reason}; then {end.Reason}" });
-        if (WaitBeforeRollback(run) is { } wait)
-            return wait;
-        // Up to version 256, systemd interrupts an update of packages. A node that reboots twice is no problem here.
-        if (ports.Host.FindInhibitor() is { } inhibitor && inhibitor.Id == Catalogue.RebootInhibited.Id)
-            return StepResult.Wait(run, s_idlePoll, inhibitor.Why);
-        ports.Cluster.BumpCibVersion();
-        // You do not want a newer kernel that was installed meanwhile to start now. If the boot loader cannot start the
-        // running one again, a reboot is still better than this kernel.
-        var running = ports.Kernel.Read().Release;
-        if (run.NewKernel is null && ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _) && next != running)
-            _ = ports.BootLoader.TryOnce(running, afterwards: null);
-        // The reboot is orderly: the cluster software stops first, so nobody fences the node. The patch was not
-        // persisted yet, so it is gone afterwards.
-        ports.Host.Reboot();
-        return StepResult.Wait(run, s_minute, $"rebooting {run.Node}: {run.Reason}");
-    }
-
     // The kernel, systemd and corosync, compared with the moment before the load. A good result is the next baseline.
     private HealthResult CheckKernelHealth(Run run)
     {

@@ -1,0 +1,67 @@
+namespace PcmkKpatch.Core.Rollout;
+
+/// <summary>The phase that reboots a node whose kernel is not safe: rollback.</summary>
+public sealed partial class NodeRun
+{
+    private StepResult RollBack(Run run)
+    {
+        if (ports.Host.IsAbortRequested())
+            return ReturnToService(run);
+        if (Elapsed(run) > s_rebootTimeout)
+        {
+            var reason = $"{run.Reason}; {run.Node} did not reboot within {Seconds(s_rebootTimeout)}";
+            return LeaveParked(run with { Reason = reason });
+        }
+
+        // While the run waits, you may end the standby. Then the node has its services again, so it must not go down.
+        if (FindEndOfStandby(run, ports.Cluster.Read(asksDc: false)) is { } end)
+            return ReturnToService(run with { Reason = $"{run.Reason}; then {end.Reason}" });
+        if (WaitBeforeRollback(run) is { } wait)
+            return wait;
+        // Up to version 256, systemd interrupts an update of packages. A node that reboots twice is no problem here.
+        if (ports.Host.FindInhibitor() is { } inhibitor && inhibitor.Id == Catalogue.RebootInhibited.Id)
+            return StepResult.Wait(run, s_idlePoll, inhibitor.Why);
+        ports.Cluster.BumpCibVersion();
+        // You do not want a newer kernel that was installed meanwhile to start now. If the boot loader cannot start the
+        // running one again, a reboot is still better than this kernel.
+        var running = ports.Kernel.Read().Release;
+        if (run.NewKernel is null && ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _) && next != running)
+            _ = ports.BootLoader.TryOnce(running, afterwards: null);
+        // The reboot is orderly: the cluster software stops first, so nobody fences the node. The patch was not
+        // persisted yet, so it is gone afterwards.
+        ports.Host.Reboot();
+        return StepResult.Wait(run, s_minute, $"rebooting {run.Node}: {run.Reason}");
+    }
+
+    // Null if the unhealthy node may be rebooted now. If it must not be rebooted, it is parked.
+    private StepResult? WaitBeforeRollback(Run run)
+    {
+        var isLossVisible = IsLossVisible(run);
+        var view = ports.Cluster.Read(asksDc: isLossVisible);
+        List<Issue> issues =
+        [
+            // If another node is down, the rest may lose quorum without this one, and stop all services.
+            .. ClusterChecks.Check(view),
+            // The node was not drained, so the reboot stops everything on it. That may fence it, and the cause may be
+            // new.
+            .. run.Drain == DrainMode.None ? CheckLockspaces(run, DrainMode.Standby) : [],
+        ];
+        if (issues is not [var issue, ..])
+        {
+            // A DC that has just crashed does not answer, but crm_mon still names it. One that never gets idle tries
+            // to start something again and again, and may need this node for that.
+            return isLossVisible && (view.IsDcIdle || Elapsed(run) > s_idleTimeout)
+                ? null
+                : StepResult.Wait(run, s_idlePoll, "before the reboot, making sure that no other node was lost");
+        }
+
+        // Without a DC, it is unknown whether another node is down. Usually, a new one is elected within seconds.
+        return issue.Id == Catalogue.ClusterDc.Id || issue.Id == Catalogue.DlmUnknown.Id
+            ? StepResult.Wait(run, s_idlePoll, issue.Why)
+            : LeaveParked(run with { Reason = $"{run.Reason}; not rebooted, because {issue}" });
+    }
+
+    // The node may only be unhealthy because another one was lost. Until corosync notices that, all seem to be online.
+    private bool IsLossVisible(Run run) => Elapsed(run) >= s_shortWait
+        && ports.Forecast.LossTimes(run.Node).DetectionTime.IsKnown(out var time, out _) && Elapsed(run) >= time;
+}
