@@ -89,7 +89,8 @@ public static partial class Catalogue
     public static readonly IssueKind PatchAmbiguous = new(
         "patch.ambiguous",
         "{path1} and {path2} are different patches, and none is newer",
-        "name one with the parameter patch=PATH, or remove the other")
+        "only one patch is loaded. Build one with all fixes: kpatch-build A.patch B.patch. Or name one with the "
+            + "parameter patch=PATH, or remove the other")
     { ActionRequired = true };
 
     public static readonly IssueKind PatchKernel = new(
