@@ -203,15 +203,10 @@ internal sealed class SysKernel(
         }
     }
 
-    // Why this kernel only loads signed modules; null if it loads any. The file lockdown has for example "none
-    // [integrity] confidentiality". Kernels without lockdown do not have it.
+    // Why this kernel only loads signed modules; null if it loads any.
     private string? SignatureRequiredBy()
     {
-        var file = $"{root}sys/kernel/security/lockdown";
-        var lockdown = SysFile.LineIfThere(file);
-        if (lockdown is not null && !lockdown.Contains('[', StringComparison.Ordinal))
-            throw new ToolFailedException(file, null, $"has an unexpected value: {lockdown}");
-        if (lockdown is not null && !lockdown.Contains("[none]", StringComparison.Ordinal))
+        if (new Lockdown(root).IsOn())
             return "lockdown";
         var isEnforced = SysFile.LineIfThere($"{_modules}/module/parameters/sig_enforce") == "Y";
         return isEnforced ? "module.sig_enforce" : null;
