@@ -359,12 +359,21 @@ internal sealed record CibAttributes(IReadOnlyList<KeyValuePair<string, string>>
         const string Preferred = "cib-bootstrap-options";
         List<XmlElement> sets =
             [.. parent.Children(set).Reverse().OrderByDescending(one => one.GetAttribute("id") == Preferred)];
-        var pairs = sets.SelectMany(one => one.Children("nvpair")).Where(pair => pair.HasAttribute("value"))
-            .Select(pair => KeyValuePair.Create(pair.GetAttribute("name"), pair.GetAttribute("value")));
+        var pairs = from pair in sets.SelectMany(one => Follow(one).Children("nvpair"))
+                    let source = Follow(pair)
+                    where source.HasAttribute("value")
+                    let name = (pair.HasAttribute("name") ? pair : source).GetAttribute("name")
+                    select KeyValuePair.Create(name, source.GetAttribute("value"));
         // The order of several sets follows from their scores.
         var isResolved = sets.TrueForAll(one =>
             !(one.HasAttribute("score") && sets.Count > 1) && !one.HasAttribute("id-ref")
             && !one.Children().Any(child => child.Name == "rule" || child.HasAttribute("id-ref")));
         return new([.. pairs], isResolved ? null : $"a set of {owner} with a rule, a score or a reference");
     }
+
+    // The element to which this one refers, or itself. So no name is missed, whichever value is in force.
+    private static XmlElement Follow(XmlElement element) => element.GetAttribute("id-ref") is { Length: > 0 } id
+        ? element.OwnerDocument.GetElementsByTagName(element.Name).OfType<XmlElement>()
+            .FirstOrDefault(other => other.GetAttribute("id") == id) ?? element
+        : element;
 }

@@ -87,9 +87,19 @@ public static partial class Catalogue
 
     public static readonly IssueKind AgentParameterUnknown = new(
         "agent.parameter-unknown",
-        "{resource} has a parameter {parameter}, which this version does not know",
-        "check its spelling: pcs resource describe ocf:pcmk:kpatch")
-    { Command = "{command}" };
+        "{resource} has a parameter {parameter}, which this version does not know. The nearest one is {nearest}",
+        "correct its name, or remove it. To see all names: pcs resource describe ocf:pcmk:kpatch")
+    { Command = "{command}", ActionRequired = true, EndsForAllNodes = true };
+
+    public static readonly IssueKind AgentParameterMisplaced = new(
+        "agent.parameter-misplaced",
+        "{name} is set as a meta attribute of {owner}, where it has no effect",
+        "set the parameter {parameter} of {resource} instead, and remove the meta attribute")
+    { Command = "{command}", ActionRequired = true, EndsForAllNodes = true };
+
+    public static readonly IssueKind AgentMetaMisplaced = new(
+        "agent.meta-misplaced", "{name} is set as a parameter of {resource}, but is a meta attribute of Pacemaker")
+    { Command = "{command}", Severity = Severity.Warning, Level = GateLevel.Warn };
 
     public static readonly IssueKind AgentParameter = new(
         "agent.parameter", "{reason}", "correct the value. The command restores the default")

@@ -19,7 +19,7 @@ public static class AgentChecks
         [
             .. CheckForm(agent, known, view),
             .. CheckMeta(agent),
-            .. CheckParameters(agent),
+            .. ParameterChecks.Check(agent),
             .. OperationChecks.Check(agent, known.OperationDefaults),
             .. known.NotFollowed.Select(what => Catalogue.AgentUnknown.With($"{what} is not supported here")),
         ];
@@ -142,18 +142,6 @@ public static class AgentChecks
         }
 
         return timeout < TimeSpan.FromMinutes(1) ? Catalogue.AgentFailureTimeout.With(text, agent.Id) : null;
-    }
-
-    private static IEnumerable<Issue> CheckParameters(AgentDefinition agent)
-    {
-        foreach (var (name, value) in agent.Parameters)
-        {
-            var restore = $"pcs resource update {agent.Id} {name}=";
-            if (!Parameters.All.Any(parameter => parameter.Name == name))
-                yield return Catalogue.AgentParameterUnknown.With(agent.Id, name, restore);
-            else if (Parameters.Parse(asked => asked == name ? value : null, out var errors) is null)
-                yield return Catalogue.AgentParameter.With(string.Join("; ", errors), restore);
-        }
     }
 
     private static bool IsDisabled(AgentDefinition agent) =>

@@ -81,6 +81,7 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
         new(Scope.Cluster, Stage.Acquire, on => on.CheckToken()),
         new(Scope.Cluster, Always, on => ClusterChecks.Check(on.Cluster)),
         new(Scope.Cluster, Stage.Acquire, on => AgentChecks.CheckStarted(on.Cluster)),
+        new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckParameterNames()),
         new(Scope.ThisNode, Stage.Acquire, on => on.CheckStandby()),
         new(Scope.Patch, Always, on => on.CheckQuarantine(on.Patch!)),
         new(Scope.Patch, Stage.Acquire, on => FleetChecks.CheckOthersHavePublished(on.Cluster)),
@@ -276,6 +277,10 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
         NeedsToken && !IsRehearsal ? TokenChecks.CheckPermission(Token) : [];
 
     private IEnumerable<Issue> CheckToken() => NeedsToken ? TokenChecks.Check(Token, Policy, Now) : [];
+
+    private IReadOnlyList<Issue> CheckParameterNames() => OrUnknown(
+        () => Ports.Forecast.Config().Agents.SelectMany(ParameterChecks.CheckNames),
+        reason => Catalogue.AgentUnknown.With(reason));
 
     private IEnumerable<Issue> CheckStandby()
     {

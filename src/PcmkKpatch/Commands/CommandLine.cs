@@ -102,29 +102,10 @@ internal static class CommandLine
             (_, Subcommand) => "argument",
             _ => "command",
         };
-        var nearest = known.MinBy(name => Edits(word, name));
-        return nearest is not null && Edits(word, nearest) <= 2
+        var nearest = known.MinBy(name => Spelling.CountEdits(word, name));
+        return nearest is not null && Spelling.CountEdits(word, nearest) <= 2
             ? $"unknown {kind} '{word}'; did you mean: {nearest}"
             : $"unknown {kind} '{word}'";
-    }
-
-    // The Levenshtein distance: how many letters must be added, removed or changed.
-    private static int Edits(string from, string to)
-    {
-        var row = Enumerable.Range(0, to.Length + 1).ToArray();
-        for (var i = 1; i <= from.Length; i++)
-        {
-            var (diagonal, left) = (row[0], i);
-            row[0] = i;
-            for (var j = 1; j <= to.Length; j++)
-            {
-                var change = diagonal + (from[i - 1] == to[j - 1] ? 0 : 1);
-                diagonal = row[j];
-                row[j] = left = Math.Min(change, Math.Min(left, diagonal) + 1);
-            }
-        }
-
-        return row[^1];
     }
 
     private sealed class VersionText : SynchronousCommandLineAction

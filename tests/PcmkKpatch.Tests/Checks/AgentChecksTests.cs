@@ -168,7 +168,7 @@ public sealed class AgentChecksTests
         Findings(Config(s_well) with { NotFollowed = ["the template of kpatch"] }).Expect("warning agent.unknown");
 
     [TestCase("soak", "never", "error agent.parameter", "pcs resource update kpatch soak=")]
-    [TestCase("sok", "5s", "error agent.parameter-unknown", "pcs resource update kpatch sok=")]
+    [TestCase("sok", "5s", "error agent.parameter-unknown", "pcs resource update kpatch sok= soak=5s")]
     [TestCase("soak", "5s", null, null)]
     public void invalid_parameters_are_reported(string name, string value, string? expected, string? command)
     {

@@ -334,6 +334,8 @@ public sealed class LockspaceChecksTests
 
         public IReadOnlyList<MoveConstraint> MoveConstraints() => throw new AssertionException(nameof(MoveConstraints));
 
+        public ClusterConfig Config() => throw new AssertionException(nameof(Config));
+
         public IReadOnlyList<CloneOrder> CloneOrders() => throw new AssertionException(nameof(CloneOrders));
 
         public IReadOnlyList<FailCount> FailCounts() => throw new AssertionException(nameof(FailCounts));

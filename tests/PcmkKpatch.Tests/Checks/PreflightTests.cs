@@ -368,6 +368,8 @@ public sealed class PreflightTests
 
         public Forecast Loss(string node) => Answer(nameof(Loss), Lost, node);
 
+        public ClusterConfig Config() => Answer(nameof(Config), Views.Config);
+
         public IReadOnlyList<MoveConstraint> MoveConstraints() => Answer(nameof(MoveConstraints), Left);
 
         public IReadOnlyList<CloneOrder> CloneOrders() => Answer(nameof(CloneOrders), Orders);

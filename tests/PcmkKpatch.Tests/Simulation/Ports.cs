@@ -130,6 +130,8 @@ internal sealed class SimPorts(World world, SimNode node)
         }
     }
 
+    ClusterConfig IImpactForecast.Config() => Call("Forecast.Config", () => Views.Config);
+
     IReadOnlyList<MoveConstraint> IImpactForecast.MoveConstraints() =>
         Call<IReadOnlyList<MoveConstraint>>("Forecast.MoveConstraints", () => []);
 

@@ -38,6 +38,8 @@ internal class ForwardingForecast(IImpactForecast inner) : IImpactForecast
 
     public virtual IReadOnlyList<string> OnlyStartsOn(string node) => inner.OnlyStartsOn(node);
 
+    public virtual ClusterConfig Config() => inner.Config();
+
     public IReadOnlyList<MoveConstraint> MoveConstraints() => inner.MoveConstraints();
 
     public virtual IReadOnlyList<CloneOrder> CloneOrders() => inner.CloneOrders();
