@@ -27,7 +27,8 @@ internal sealed class Lockdown(string root)
     private bool IsOnWithoutFile()
     {
         var release = SysFile.Line($"{root}proc/sys/kernel/osrelease");
-        var isOld = KernelRelease.IsNewer("5.4.0", than: release);
+        var isOld = Version.TryParse(string.Join('.', release.Split('.').Take(2)), out var version)
+            && version < new Version(5, 4);
         // securityfs is mounted, so this kernel has no lockdown.
         if (!isOld && File.Exists($"{_security}/lsm"))
             return false;
