@@ -66,6 +66,7 @@ internal sealed class Cib
             Properties = Properties.InForce,
             OperationDefaults = _operationDefaults.InForce,
             Storage = [.. Primitives.Select(ToStorageDefinition).OfType<StorageDefinition>()],
+            Hana = [.. Primitives.Where(primitive => HanaDefinition.IsAgent(primitive.Agent)).Select(ToHanaDefinition)],
             KeptAway =
             [
                 .. _locations.Where(location => location is { Score: "-INFINITY", Node.Length: > 0 })
@@ -189,6 +190,13 @@ internal sealed class Cib
             ParametersNotFollowed = agent.InheritedParameters.NotFollowed,
             Operations = agent.Operations,
         };
+    }
+
+    private static HanaDefinition ToHanaDefinition(CibResource resource)
+    {
+        var parameters = resource.InheritedParameters;
+        var register = parameters["AUTOMATED_REGISTER"] is { Length: > 0 } value ? value : "false";
+        return new(resource.Id, parameters["SID"] ?? "", parameters.NotFollowed is null ? register : null);
     }
 
     private static StorageDefinition? ToStorageDefinition(CibResource resource)

@@ -90,11 +90,12 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
 
         // What would follow if this node was drained, or crashed?
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckReturn()),
+        new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckHana()),
         new(Scope.Node, Stage.Risk, on => on.CheckOthers()),
         new(Scope.Node, Stage.Risk, on => on.CheckFencing()),
         new(Scope.Node, Stage.Risk, on => on.CheckQuorum()),
-        new(Scope.Node, Stage.Risk, on => on.CheckDrain()),
-        new(Scope.Node, Stage.Risk, on => on.CheckLoss()),
+        new(Scope.Node, Stage.Risk, on => on.WithCause(on.CheckDrain())),
+        new(Scope.Node, Stage.Risk, on => on.WithCause(on.CheckLoss())),
         new(Scope.Node, Stage.Risk, on => on.CheckMoves()),
         new(Scope.Cluster, Stage.Risk, on => DriftChecks.Check(on.Cluster, on.Now.Wall)),
         new(Scope.Node, Stage.Risk, on => MixtureChecks.Check(on.Node, on.Cluster)),
@@ -296,6 +297,13 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     private IReadOnlyList<Issue> CheckReturn() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
         () => ImpactChecks.CheckReturn(Node, Cluster, Ports.Forecast.CloneOrders()),
         reason => Catalogue.DrainForecastUnknown.With(reason));
+
+    private IReadOnlyList<Issue> CheckHana() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
+        () => HanaChecks.Check(Node, Cluster, Ports.Forecast.Config),
+        reason => Catalogue.DrainForecastUnknown.With(reason));
+
+    private IEnumerable<Issue> WithCause(IEnumerable<Issue> issues) =>
+        ReplicaChecks.Explain(issues, Node, Cluster, Policy.Stranded());
 
     // While a run has the token, it may be the run's own standby. You must not end that.
     private IEnumerable<Issue> CheckOthers()

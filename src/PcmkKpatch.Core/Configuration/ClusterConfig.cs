@@ -113,6 +113,9 @@ public sealed record ClusterConfig
     /// <summary>The resources of shared storage that uses a distributed lock manager (DLM).</summary>
     public IReadOnlyList<StorageDefinition> Storage { get; init; } = [];
 
+    /// <summary>The resources that run SAP HANA with system replication.</summary>
+    public IReadOnlyList<HanaDefinition> Hana { get; init; } = [];
+
     /// <summary>The agent's parameters, or why they are unknown.</summary>
     public Fact<Policy> Policy => Agents switch
     {
@@ -147,4 +150,21 @@ public sealed record StorageDefinition
     public bool IsGfs2 { get; init; }
 
     public IReadOnlyList<OperationDefinition> Operations { get; init; } = [];
+}
+
+/// <summary>A resource that runs SAP HANA with system replication.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Sid">Its parameter SID.</param>
+/// <param name="AutomatedRegister">Its parameter AUTOMATED_REGISTER; null if the value in force is unknown.</param>
+public sealed record HanaDefinition(string Id, string Sid, string? AutomatedRegister)
+{
+    /// <summary>
+    /// The old primary becomes the secondary after a takeover. The agents ask ocf_is_true() of resource-agents, which
+    /// knows other words than Pacemaker.
+    /// </summary>
+    public bool Registers => AutomatedRegister is "yes" or "true" or "1" or "YES" or "TRUE" or "True" or "ja" or "on"
+        or "ON";
+
+    /// <summary>The provider is "suse" or "heartbeat", depending on the distribution.</summary>
+    public static bool IsAgent(string agent) => agent.Split(':')[^1] is "SAPHana" or "SAPHanaController";
 }

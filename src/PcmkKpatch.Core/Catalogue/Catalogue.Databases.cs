@@ -1,0 +1,40 @@
+namespace PcmkKpatch.Core;
+
+public static partial class Catalogue
+{
+    private const string SeeHana = "See /usr/share/pcmk-kpatch/docs/sap-hana.md";
+
+    /// <summary>The cause of drain.stranded and survivable.stranded if no replica can become the primary.</summary>
+    public static Issue BecauseReplicaIsBehind(Issue stranded, string resource, string replicas) => stranded with
+    {
+        Why = $"{stranded.Why}. The replica of {resource} is behind, and cannot be promoted on {replicas}",
+        Remedy = "wait until the replica has caught up, or repair the replication; see: crm_mon -1A. The run is then "
+            + "tried again",
+    };
+
+    // SAP HANA with system replication
+
+    public static readonly IssueKind HanaScaleOut = new(
+        "hana.scale-out",
+        "{node} is part of the SAP HANA scale-out system {resource}: a standby stops the database of its whole site, "
+            + "which on the primary site means an outage or a takeover",
+        "patch without a drain: pcs resource update kpatch drain=none rollback=. Or accept the risk: add "
+            + "hana.scale-out=warn to gates, and repeat what is set there: pcs resource update kpatch gates=…. "
+            + SeeHana)
+    { IsSettable = true, ActionRequired = true };
+
+    public static readonly IssueKind HanaNoRegister = new(
+        "hana.no-register",
+        "{node} {role} of SAP HANA ({resource}), and {setting}: after a takeover, the old primary does not return as "
+            + "the secondary",
+        "make the takeover yourself, and register the old primary. Then {node} is patched. Or let the cluster register "
+            + "it: pcs resource update {resource} AUTOMATED_REGISTER=true. " + SeeHana)
+    { IsSettable = true, ActionRequired = true };
+
+    public static readonly IssueKind HanaTakeover = new(
+        "hana.takeover",
+        "{node} {role} of SAP HANA ({resource}): its standby causes a takeover, and all clients lose their connections",
+        "to choose the time, make the takeover yourself. A run waits for that if gates has hana.takeover=refuse. "
+            + SeeHana)
+    { IsSettable = true, Level = GateLevel.Warn, ActionRequired = true };
+}

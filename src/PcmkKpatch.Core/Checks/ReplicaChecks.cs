@@ -1,0 +1,55 @@
+namespace PcmkKpatch.Core.Checks;
+
+/// <summary>
+/// Has a database no other primary because its replicas are behind? Then the usual advice is wrong: with
+/// allow_stranded, the drain would leave it without a primary.
+/// </summary>
+public static class ReplicaChecks
+{
+    /// <summary>Names that cause in the issues that it explains. They keep their ids.</summary>
+    /// <param name="issues">What the forecast of a drain or a crash has found.</param>
+    /// <param name="node">The node that is drained or lost.</param>
+    /// <param name="view">The cluster.</param>
+    /// <param name="mayStop">The ids of resources that may stay stopped meanwhile.</param>
+    public static IEnumerable<Issue> Explain(
+        IEnumerable<Issue> issues, string node, ClusterView view, IReadOnlyCollection<string> mayStop) =>
+        issues.Select(issue => issue.Id == Catalogue.DrainStranded.Id || issue.Id == Catalogue.SurvivableStranded.Id
+            ? Explain(issue, node, view, mayStop)
+            : issue);
+
+    private static Issue Explain(Issue stranded, string node, ClusterView view, IReadOnlyCollection<string> mayStop)
+    {
+        bool IsHere(string name) => name == node || view.Resources.Any(
+            guest => guest.Id == view.Node(name)?.GuestOf && guest.Nodes.Contains(node));
+        var primaries = view.Resources.Where(resource => resource.Promoted && resource.Nodes.Any(IsHere));
+        foreach (var primary in primaries.Where(resource => !mayStop.Contains(resource.Bundle ?? resource.Id)))
+        {
+            var replicas = view.Resources.Where(other => other.Active && other.Id == primary.Id)
+                .SelectMany(other => other.Nodes).Where(name => !IsHere(name))
+                .Select(view.Node).OfType<NodeView>().ToList();
+            if (replicas.Count == 0 || IsChosenLate(primary, replicas)
+                || !replicas.TrueForAll(replica => IsBehind(primary, replica)))
+                continue;
+            var scores = replicas.Select(replica => $"{replica.Name} ({DescribeScore(primary, replica)})");
+            return Catalogue.BecauseReplicaIsBehind(stranded, primary.Id, string.Join(", ", scores));
+        }
+
+        return stranded;
+    }
+
+    // Pacemaker promotes no instance with a negative score, or without one. But the score of an instance in a bundle
+    // may be on the node that runs its container.
+    private static bool IsBehind(ResourceView primary, NodeView replica) => ScoreOf(primary, replica) is var score
+        && (score.StartsWith('-') || (score.Length == 0 && primary.Bundle is null));
+
+    // These agents raise a score only after the primary has stopped, however well the replication works.
+    private static bool IsChosenLate(ResourceView primary, List<NodeView> replicas) =>
+        primary.Agent.EndsWith(":mariadb", StringComparison.Ordinal)
+        || (replicas.Count > 1 && replicas.Exists(
+            replica => replica[$"{primary.Id}-data-status"].StartsWith("STREAMING|", StringComparison.Ordinal)));
+
+    private static string DescribeScore(ResourceView primary, NodeView replica) =>
+        ScoreOf(primary, replica) is { Length: > 0 } score ? $"promotion score {score}" : "no promotion score";
+
+    private static string ScoreOf(ResourceView primary, NodeView replica) => replica[$"master-{primary.Id}"];
+}
