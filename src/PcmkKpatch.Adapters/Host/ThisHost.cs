@@ -7,8 +7,7 @@ namespace PcmkKpatch.Host;
 /// <param name="node">Reads this node's name in the cluster.</param>
 internal sealed class ThisHost(Func<string> node) : IHost
 {
-    // corosync starts it, but only if it is enabled.
-    private const string Sbd = "sbd.service";
+    private const string QuorumDevice = "corosync-qdevice.service";
 
     // Otherwise, newer versions of systemctl start a kernel that kexec has loaded, or only restart user space if
     // /run/nextroot exists; see systemctl(1). Then the boot loader does not start the planned kernel.
@@ -69,8 +68,14 @@ internal sealed class ThisHost(Func<string> node) : IHost
     public ClusterStart ReadClusterStart(IReadOnlyList<string> units) => new(
         FactReader.Try(() => SystemdUnits.Read("pacemaker.service").Enabled),
         FactReader.Try(PacemakerSettings.ReadStartState),
-        FactReader.Try(() => SystemdUnits.MayRun(Sbd) && !SystemdUnits.Read(Sbd).Enabled),
-        FactReader.Try(() => SystemdUnits.FindEnabled(units)));
+        FactReader.Try(() => IsLostAtBoot(Sbd.Unit)),
+        FactReader.Try(() => SystemdUnits.FindEnabled(units)))
+    {
+        LosesQuorumDevice = FactReader.Try(() => IsLostAtBoot(QuorumDevice)),
+        SbdDelay = FactReader.Try(Sbd.ReadDelay),
+    };
+
+    private static bool IsLostAtBoot(string unit) => SystemdUnits.MayRun(unit) && !SystemdUnits.Read(unit).Enabled;
 
     public Issue? FindInhibitor()
     {

@@ -44,12 +44,14 @@ internal static partial class Votes
         var nodes = votes.Keys.Count(member => member != 0);
         if (votes.Values.Sum(vote => (long)vote) != total || nodes != Number(fields, "Nodes"))
             throw Unexpected("its numbers contradict each other, as they do while a node joins or leaves");
+        var expected = fields.ContainsKey("Expected votes") ? Number(fields, "Expected votes") : total;
         return new VotesView
         {
             Total = total,
             Quorum = Number(fields, "Quorum"),
             Own = own,
             Device = votes.TryGetValue(0, out var device) ? device : null,
+            Absent = votes.ContainsKey(0) || flags.Contains("2Node") ? 0 : Math.Max(expected - total, 0),
             NodeWithoutDevice = RowWithoutDevice().Match(table) is { Success: true } row ? row.Groups[1].Value : null,
             TwoNode = flags.Contains("2Node"),
             WaitForAll = flags.Contains("WaitForAll"),
@@ -103,20 +105,13 @@ internal static partial class Votes
     private static partial Regex RowWithoutDevice();
 }
 
-/// <summary>The times after which corosync and sbd consider a node lost.</summary>
+/// <summary>The times after which corosync considers a node lost.</summary>
 internal static class CorosyncTimes
 {
     private const string Cmap = "corosync-cmapctl";
     private const string TokenKey = "runtime.config.totem.token";
     private const string ConsensusKey = "runtime.config.totem.consensus";
-    private const string WatchdogKey = "SBD_WATCHDOG_TIMEOUT";
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(10);
-
-    // RHEL and SLES have the first, Debian the second.
-    private static readonly string[] s_sbd = ["/etc/sysconfig/sbd", "/etc/default/sbd"];
-
-    // The default of sbd.
-    private static readonly TimeSpan s_defaultWatchdog = TimeSpan.FromSeconds(5);
 
     /// <summary>The token timeout in force, with what corosync adds for each node.</summary>
     public static TimeSpan TokenTimeout() => Totem(TokenKey);
@@ -137,17 +132,6 @@ internal static class CorosyncTimes
         return int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
             ? TimeSpan.FromMilliseconds(milliseconds)
             : throw Tool.Failed(Cmap, arguments, answer);
-    }
-
-    /// <summary>sbd's watchdog timeout, from its configuration file.</summary>
-    public static TimeSpan Watchdog()
-    {
-        var file = s_sbd.FirstOrDefault(File.Exists) ?? throw new ToolFailedException(s_sbd[0], null, "is missing");
-        if (Files.ReadVariable(file, WatchdogKey) is not { } value)
-            return s_defaultWatchdog;
-        return int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds > 0
-            ? TimeSpan.FromSeconds(seconds)
-            : throw new FormatException($"{file}: {WatchdogKey}={value} is not a number of seconds");
     }
 }
 

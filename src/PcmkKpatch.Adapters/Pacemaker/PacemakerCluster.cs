@@ -240,7 +240,8 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
         return _able[node] = BackgroundQuery.Start(() => StonithAdmin.Able(node));
     }
 
-    public VotesView Votes() => _votes.Value;
+    public VotesView Votes() =>
+        _votes.Value with { IsLastNodeReset = _votes.Value.TwoNode && Sbd.NeedsCluster(_cib.Value) };
 
     /// <inheritdoc cref="RolloutSimulation.Play"/>
     public IEnumerable<SimulatedRun> Rollout(ClusterView view, IEnumerable<string> nodes, Order order, Token? token)

@@ -163,6 +163,12 @@ public static partial class Catalogue
             + "start the cluster on all nodes")
     { Severity = Severity.Warning };
 
+    /// <summary>For sbd.watchdog, if the timeout is that of a disk.</summary>
+    public static string HowToChangeSbdDisks(IEnumerable<string> disks, double seconds) =>
+        "sbd takes this time from its disks, so write their headers again: pcs cluster stop --all && sbd -d "
+        + $"{string.Join(" -d ", disks)} -1 {seconds} -4 {2 * seconds} create; pcs cluster start --all. But "
+        + $"{StopsAllServices}. stonith-timeout must be longer than {2 * seconds} s";
+
     public static readonly IssueKind SbdStonithWatchdogTimeout = new(
         "sbd.stonith-watchdog-timeout",
         "the cluster assumes a node is off after {time}, but its watchdog needs {needed}. It must wait twice "
@@ -194,6 +200,12 @@ public static partial class Catalogue
         "if sbd runs without a shared disk, first set SBD_WATCHDOG_TIMEOUT=35, and stop the cluster at a quiet time: "
             + "pcs cluster stop --all. Then add a quorum device: pcs quorum device add model net host=HOST "
             + "algorithm=ffsplit. If you stopped the cluster, start it again: pcs cluster start --all")
+    { Severity = Severity.Warning };
+
+    public static readonly IssueKind QuorumDeviceStopped = new(
+        "quorum.device-stopped",
+        "all nodes are online, but only {votes} of {expected} expected votes are cast: the quorum device is stopped",
+        HowToStartQuorumDevice)
     { Severity = Severity.Warning };
 
     public static readonly IssueKind QuorumUnknown = new(

@@ -15,6 +15,14 @@ public static partial class Catalogue
 
     private static Dictionary<string, IssueKind>? s_byId;
 
+    /// <summary>For survivable.quorum, if a quorum device is configured, but does not vote.</summary>
+    public static string HowToStartQuorumDevice => "on each node, start the quorum device: systemctl enable --now "
+        + "corosync-qdevice. If it still does not vote, see: corosync-qdevice-tool -s";
+
+    /// <summary>For survivable.quorum, if sbd would reset the node that is left.</summary>
+    public static string HowToKeepLastNode => "add a quorum device, or give sbd a shared disk. See \"Quorum\" in "
+        + "/usr/share/pcmk-kpatch/docs/two-nodes.md";
+
     /// <summary>Every issue, sorted by its id. The agent's metadata list them in this order.</summary>
     public static IReadOnlyList<IssueKind> All => [.. ById.Values.OrderBy(kind => kind.Id, StringComparer.Ordinal)];
 
@@ -221,7 +229,7 @@ public static partial class Catalogue
         "see: corosync-quorumtool -s; crm_simulate --live-check")
     { IsSettable = true };
 
-    // A reboot into a newer kernel
+    // A reboot: into a newer kernel, or as a rollback
 
     public static readonly IssueKind RebootAgain = new(
         "reboot.again",
@@ -249,6 +257,32 @@ public static partial class Catalogue
         "on {node}, run: systemctl enable sbd. If you have disabled sbd on purpose, restart the cluster instead: pcs "
             + $"cluster stop --all; pcs cluster start --all. But {StopsAllServices}")
     { ActionRequired = true };
+
+    public static readonly IssueKind RebootSbdDelay = new(
+        "reboot.sbd-delay",
+        "{node} would not return to the cluster after a reboot: sbd waits {delay} at its start (SBD_DELAY_START), but "
+            + "systemd gives up after {timeout}",
+        "on {node}, run: systemctl edit sbd.service. Below [Service], add: TimeoutStartSec={seconds}")
+    { ActionRequired = true };
+
+    public static readonly IssueKind RebootQdeviceDisabled = new(
+        "reboot.qdevice-disabled",
+        "{node} would not get the vote of the quorum device after a reboot, because corosync-qdevice is running but "
+            + "not enabled",
+        "on {node}, run: systemctl enable corosync-qdevice")
+    { IsSettable = true, ActionRequired = true };
+
+    public static readonly IssueKind RebootShutdownLock = new(
+        "reboot.shutdown-lock",
+        "{node} is not drained, so with shutdown-lock=true its services would stay down until it is back",
+        "drain it: pcs resource update kpatch drain=. Or unset the property: pcs property set shutdown-lock=")
+    { IsSettable = true };
+
+    public static readonly IssueKind RebootNoRollback = new(
+        "reboot.no-rollback",
+        "if {node} is unhealthy after the load, it is parked in spite of rollback=reboot: {reason}",
+        "{remedy}")
+    { IsSettable = true, Level = GateLevel.Warn };
 
     public static readonly IssueKind RebootUnitEnabled = new(
         "reboot.unit-enabled",

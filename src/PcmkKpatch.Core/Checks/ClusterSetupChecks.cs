@@ -12,6 +12,12 @@ public sealed record ClusterDesign
 
     /// <summary>After what time the watchdog resets a node on which sbd does not run.</summary>
     public required Fact<TimeSpan> Watchdog { get; init; }
+
+    /// <summary>The disks from which sbd takes that time. Empty if it has none.</summary>
+    public IReadOnlyList<string> SbdDisks { get; init; } = [];
+
+    /// <summary>Null if it could not be read.</summary>
+    public ClusterView? Cluster { get; init; }
 }
 
 /// <summary>
@@ -31,8 +37,8 @@ public static class ClusterSetupChecks
         return
         [
             .. CheckToken(design.TokenTimeout),
-            .. properties is null ? [] : CheckWatchdog(properties, design.Watchdog, design.TokenTimeout),
-            .. CheckVotes(design.Votes, properties),
+            .. properties is null ? [] : CheckWatchdog(properties, design),
+            .. CheckVotes(design, properties),
         ];
     }
 
@@ -45,21 +51,25 @@ public static class ClusterSetupChecks
     }
 
     private static IEnumerable<Issue> CheckWatchdog(
-        IReadOnlyDictionary<string, string> properties, Fact<TimeSpan> watchdog, Fact<TimeSpan> token)
+        IReadOnlyDictionary<string, string> properties, ClusterDesign design)
     {
         if (properties.GetValueOrDefault("have-watchdog") != "true")
             yield break;
-        if (!watchdog.IsKnown(out var timeout, out var unknown))
+        if (!design.Watchdog.IsKnown(out var timeout, out var unknown))
         {
             yield return Catalogue.SbdUnknown.With(unknown);
             yield break;
         }
 
-        var silence = token.IsKnown(out var known, out _) ? known : TimeSpan.Zero;
+        var silence = design.TokenTimeout.IsKnown(out var known, out _) ? known : TimeSpan.Zero;
         if (timeout < s_watchdog || timeout <= silence)
         {
             var needed = silence < s_watchdog ? s_watchdog : silence + TimeSpan.FromSeconds(2);
-            yield return Catalogue.SbdWatchdog.With(timeout, Math.Ceiling(needed.TotalSeconds));
+            var seconds = Math.Ceiling(needed.TotalSeconds);
+            var tooShort = Catalogue.SbdWatchdog.With(timeout, seconds);
+            yield return design.SbdDisks.Count == 0
+                ? tooShort
+                : tooShort with { Remedy = Catalogue.HowToChangeSbdDisks(design.SbdDisks, seconds) };
         }
 
         if (CheckWatchdogWait(properties, timeout) is { } issue)
@@ -82,16 +92,18 @@ public static class ClusterSetupChecks
             : null;
     }
 
-    private static IEnumerable<Issue> CheckVotes(Fact<VotesView> votes, IReadOnlyDictionary<string, string>? properties)
+    private static IEnumerable<Issue> CheckVotes(ClusterDesign design, IReadOnlyDictionary<string, string>? properties)
     {
         if (properties?.GetValueOrDefault("no-quorum-policy") == "ignore")
             yield return Catalogue.QuorumIgnored.With();
-        if (!votes.IsKnown(out var view, out var unknown))
+        if (!design.Votes.IsKnown(out var view, out var unknown))
             yield return Catalogue.QuorumUnknown.With(unknown);
         else if (view is { TwoNode: true, WaitForAll: false })
             yield return Catalogue.QuorumWaitForAll.With();
-        else if (view is { TwoNode: false, AutoTieBreaker: false, Device: null } && view.Total % 2 == 0)
-            yield return Catalogue.QuorumEven.With(view.Total);
+        else if (view.IsDeviceStopped(design.Cluster))
+            yield return Catalogue.QuorumDeviceStopped.With(view.Total, view.Total + view.Absent);
+        else if (view is { TwoNode: false, AutoTieBreaker: false, Device: null } && (view.Total + view.Absent) % 2 == 0)
+            yield return Catalogue.QuorumEven.With(view.Total + view.Absent);
     }
 }
 

@@ -99,16 +99,41 @@ public static class FencingChecks
     }
 }
 
-/// <summary>If this node crashed now, would the others keep quorum?</summary>
+/// <summary>If this node crashed or rebooted now, would the others keep quorum, and stay up?</summary>
 public static class QuorumChecks
 {
     /// <param name="votes">Null if they are unknown.</param>
-    public static IEnumerable<Issue> Check(VotesView? votes)
+    /// <param name="view">The cluster. Null if it is unknown.</param>
+    public static IEnumerable<Issue> Check(VotesView? votes, ClusterView? view = null)
     {
         if (votes is not { IsPlausible: true })
+        {
             yield return Catalogue.SurvivableUnknown.With("the votes could not be read");
-        else if (votes.WithoutThisNode < votes.Quorum)
-            yield return Catalogue.SurvivableQuorum.With(Describe(votes));
+            yield break;
+        }
+
+        var issue = Catalogue.SurvivableQuorum.With(Describe(votes));
+        if (votes.IsLastNodeReset)
+            yield return issue with { Remedy = Catalogue.HowToKeepLastNode };
+        else if (votes.WithoutThisNode >= votes.Quorum)
+            yield break;
+        else if (votes.IsDeviceStopped(view) || votes.NodeWithoutDevice is not null)
+            yield return issue with { Remedy = Catalogue.HowToStartQuorumDevice };
+        else
+            yield return issue;
+    }
+
+    /// <summary>
+    /// The same with the votes of corosync. In a cluster of one node, no other node can lose quorum. The votes do not
+    /// tell that: with two_node, a single vote means that the other node is missing.
+    /// </summary>
+    public static IEnumerable<Issue> Check(IImpactForecast forecast, ClusterView view)
+    {
+        if (view.Nodes.Count(node => node.IsMember) == 1)
+            return [];
+        return Fact.Try(forecast.Votes).IsKnown(out var votes, out var reason)
+            ? Check(votes, view)
+            : [Catalogue.SurvivableUnknown.With(reason)];
     }
 
     /// <summary>What the loss of this node means for quorum, in a sentence.</summary>
@@ -118,6 +143,7 @@ public static class QuorumChecks
 
     private static string DescribeDevice(VotesView votes) => votes switch
     {
+        { Device: null, Absent: > 0 } => $"; corosync expects {votes.Total + votes.Absent}",
         { Device: null } => "",
         { NodeWithoutDevice: { } node } =>
             $"; the quorum device gives no vote to {node}; see there: corosync-qdevice-tool -s",
@@ -126,6 +152,7 @@ public static class QuorumChecks
 
     private static string DescribeOptions(VotesView votes) => votes switch
     {
+        { IsLastNodeReset: true } => "; but sbd resets the other node, because it relies on no disk (two_node)",
         { TwoNode: true, WaitForAll: true } =>
             "; the other node keeps quorum (two_node), but not if it is restarted alone (wait_for_all)",
         { TwoNode: true } => "; the other node keeps quorum (two_node)",

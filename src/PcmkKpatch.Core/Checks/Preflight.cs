@@ -69,8 +69,7 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
         new(Scope.Reboot, Stage.Acquire, on => on.CheckRetryDelay()),
         new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckFirstTime()),
         new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => RebootChecks.CheckSameKernel(on.NewKernel!, on.Cluster)),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckClusterStart()),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckStartAlone()),
+        new(Scope.Reboot, Stage.Acquire, on => RebootSafety.CheckSetup(on.Ports, on.Cluster, on.Node)),
         new(Scope.Reboot, Always, on => on.CheckInhibitor()),
         new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckKernelFiles()),
         new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckPatchesForNewKernel()),
@@ -89,17 +88,19 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
         new(Scope.Cluster, Stage.Acquire, on => FleetChecks.CheckOthersAreInService(on.Cluster)),
 
         // What would follow if this node was drained, or crashed?
+        new(Scope.Reboot, Stage.Gate | Stage.Load, on => RebootSafety.Check(on.Ports, on.Cluster, on.Node, on.Drain)),
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckReturn()),
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckHana()),
         new(Scope.Node, Stage.Risk, on => on.CheckOthers()),
         new(Scope.Node, Stage.Risk, on => on.CheckFencing()),
-        new(Scope.Node, Stage.Risk, on => on.CheckQuorum()),
+        new(Scope.Node, Stage.Risk, on => QuorumChecks.Check(on.Ports.Forecast, on.Cluster)),
         new(Scope.Node, Stage.Risk, on => on.WithCause(on.CheckDrain())),
         new(Scope.Node, Stage.Risk, on => on.WithCause(on.CheckLoss())),
         new(Scope.Node, Stage.Risk, on => on.CheckMoves()),
         new(Scope.Cluster, Stage.Risk, on => DriftChecks.Check(on.Cluster, on.Now.Wall)),
         new(Scope.Node, Stage.Risk, on => MixtureChecks.Check(on.Node, on.Cluster)),
         new(Scope.ThisNode, Stage.Risk, on => on.CheckLockspaces()),
+        new(Scope.ThisNode, Stage.Risk, on => on.CheckRollback()),
 
         // Your own programs come last, because they may take long.
         new(Scope.Run, Stage.Risk, on => on.CheckHealthProgram()),
@@ -220,12 +221,15 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     private IEnumerable<Issue> CheckFirstTime() =>
         RebootChecks.CheckFirstTime(NewKernel!, Ports.Journal.ReadLast(), Node);
 
-    private IEnumerable<Issue> CheckClusterStart() =>
-        RebootChecks.CheckClusterStart(Ports.Host.ReadClusterStart(RebootChecks.FindUnits(Cluster)), Node);
-
-    private IReadOnlyList<Issue> CheckStartAlone() => OrUnknown(
-        () => RebootChecks.CheckStartAlone(Ports.Forecast.Votes(), Node),
-        reason => Catalogue.SurvivableUnknown.With(reason));
+    // You should learn this before a node is unhealthy. But do not repeat what refuses the run anyway.
+    private IEnumerable<Issue> CheckRollback()
+    {
+        if (Policy.Rollback != Rollback.Reboot || NewKernel is not null)
+            return [];
+        var known = QuorumChecks.Check(Ports.Forecast, Cluster).Where(why => Levels.LevelOf(why) == GateLevel.Refuse);
+        return RebootSafety.CheckRollback(Ports, Cluster, Node, Policy, Drain).Except(known)
+            .Select(why => Catalogue.RebootNoRollback.With(Node, why, why.Remedy) with { Command = why.Command });
+    }
 
     private IEnumerable<Issue> CheckInhibitor()
     {
@@ -317,12 +321,6 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     private IReadOnlyList<Issue> CheckFencing() => OrUnknown(
         () => FencingChecks.Check(Ports.Forecast.Fencing(Node), Now.Wall),
         reason => Catalogue.FencingUnknown.With(Node, reason));
-
-    // In a cluster of one node, no other node can lose quorum. The votes do not tell that: with two_node, a single vote
-    // means that the other node is missing.
-    private IReadOnlyList<Issue> CheckQuorum() => OrUnknown(
-        () => Cluster.Nodes.Count(node => node.IsMember) == 1 ? [] : QuorumChecks.Check(Ports.Forecast.Votes()),
-        reason => Catalogue.SurvivableUnknown.With(reason));
 
     private IReadOnlyList<Issue> CheckDrain() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
         () => ImpactChecks.CheckDrain(

@@ -86,50 +86,6 @@ public static class RebootChecks
             ? Catalogue.RebootNeedUnchecked.With(node.Name)
             : Catalogue.RebootNeedUnknown.With(node.Name, need.Why);
     }
-
-    /// <summary>
-    /// A node that starts while its network is not ready yet must not have quorum alone, because it would fence the
-    /// other one, which runs all services.
-    /// </summary>
-    public static IEnumerable<Issue> CheckStartAlone(VotesView? votes, string node)
-    {
-        if (votes is { TwoNode: true, WaitForAll: false })
-            yield return Catalogue.RebootWaitForAll.With(node);
-    }
-
-    /// <summary>
-    /// The systemd units that the cluster runs on one node at a time. It is unknown which units an OCF agent starts.
-    /// </summary>
-    public static IReadOnlyList<string> FindUnits(ClusterView view)
-    {
-        // Pacemaker also looks for a systemd unit if the class is "service".
-        var agents = view.Resources.Where(r => !r.IsClone).Select(r => r.Agent.Split(':', 2));
-        return [.. agents.Where(agent => agent[0] is "systemd" or "service").Select(agent => agent[^1])];
-    }
-
-    /// <summary>
-    /// After the reboot, the node must join the cluster by itself, stay in our standby, and have its watchdog. It must
-    /// not start a service that the cluster runs on another node.
-    /// </summary>
-    public static IEnumerable<Issue> CheckClusterStart(ClusterStart start, string node)
-    {
-        if (!start.IsEnabled.IsKnown(out var isEnabled, out var unknown))
-            yield return Catalogue.RebootUnknown.With(node, unknown);
-        else if (!isEnabled)
-            yield return Catalogue.RebootClusterDisabled.With(node);
-        if (!start.StartState.IsKnown(out var state, out unknown))
-            yield return Catalogue.RebootUnknown.With(node, unknown);
-        else if (state is not "default")
-            yield return Catalogue.RebootStartState.With(node, state);
-        if (!start.LosesSbd.IsKnown(out var losesSbd, out unknown))
-            yield return Catalogue.RebootUnknown.With(node, unknown);
-        else if (losesSbd)
-            yield return Catalogue.RebootSbdDisabled.With(node);
-        if (!start.EnabledUnits.IsKnown(out var units, out unknown))
-            yield return Catalogue.RebootUnknown.With(node, unknown);
-        else if (units.Count > 0)
-            yield return Catalogue.RebootUnitEnabled.With(node, string.Join(' ', units));
-    }
 }
 
 /// <summary>The kernel that a node starts at its next boot.</summary>

@@ -9,4 +9,16 @@ namespace PcmkKpatch.Core.Cluster;
 /// <param name="LosesSbd">sbd is running, but systemd does not start it at boot.</param>
 /// <param name="EnabledUnits">The units that systemd starts at boot, although only the cluster may do that.</param>
 public sealed record ClusterStart(
-    Fact<bool> IsEnabled, Fact<string> StartState, Fact<bool> LosesSbd, Fact<IReadOnlyList<string>> EnabledUnits);
+    Fact<bool> IsEnabled, Fact<string> StartState, Fact<bool> LosesSbd, Fact<IReadOnlyList<string>> EnabledUnits)
+{
+    /// <summary>corosync-qdevice is running, but systemd does not start it at boot.</summary>
+    public Fact<bool> LosesQuorumDevice { get; init; } = Fact.Known(false);
+
+    /// <summary>A known null means that sbd does not start at boot, or starts without a delay.</summary>
+    public Fact<SbdDelay?> SbdDelay { get; init; } = Fact.Known<SbdDelay?>(null);
+}
+
+/// <summary>A delayed start of sbd.</summary>
+/// <param name="Delay">How long sbd waits.</param>
+/// <param name="StartTimeout">After what time systemd gives up. Then Pacemaker does not start either.</param>
+public sealed record SbdDelay(TimeSpan Delay, TimeSpan StartTimeout);

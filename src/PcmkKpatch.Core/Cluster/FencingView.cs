@@ -89,6 +89,18 @@ public sealed record VotesView
     /// <summary>The address of a node to which the quorum device gives no vote. Null if there is none.</summary>
     public string? NodeWithoutDevice { get; init; }
 
+    /// <summary>
+    /// The expected votes that neither a node nor a quorum device casts. 0 if corosync knows a quorum device, and with
+    /// two_node, which excludes one.
+    /// </summary>
+    public int Absent { get; init; }
+
+    /// <summary>
+    /// With two_node, sbd does not trust the quorum of a node that is left alone. Without a disk, it then resets that
+    /// node: sbd_cpg_membership_health_update() in its src/sbd-cluster.c.
+    /// </summary>
+    public bool IsLastNodeReset { get; init; }
+
     /// <summary>two_node: the surviving node of two keeps quorum.</summary>
     public bool TwoNode { get; init; }
 
@@ -103,6 +115,10 @@ public sealed record VotesView
     /// only if it gets them itself: see calculate_quorum() in corosync's votequorum.c.
     /// </summary>
     public int WithoutThisNode => Total - Own - (NodeWithoutDevice is null ? 0 : Device ?? 0);
+
+    /// <summary>All nodes are there, so the absent votes are those of a quorum device that runs on no node.</summary>
+    public bool IsDeviceStopped(ClusterView? view) =>
+        Absent > 0 && view?.Nodes.All(node => node.Online || !node.IsMember) == true;
 
     /// <summary>False if the numbers contradict each other.</summary>
     public bool IsPlausible => Quorum > 0 && Own >= 0 && (Device ?? 0) >= 0 && Own + (Device ?? 0) <= Total;

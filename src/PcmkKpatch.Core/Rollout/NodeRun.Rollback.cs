@@ -51,15 +51,30 @@ public sealed partial class NodeRun
             // A DC that has just crashed does not answer, but crm_mon still names it. One that never gets idle tries
             // to start something again and again, and may need this node for that.
             return isLossVisible && (view.IsDcIdle || Elapsed(run) > s_idleTimeout)
-                ? null
+                ? WaitUntilRebootIsSafe(run, view)
                 : StepResult.Wait(run, s_idlePoll, "before the reboot, making sure that no other node was lost");
         }
 
-        // Without a DC, it is unknown whether another node is down. Usually, a new one is elected within seconds.
-        return issue.Id == Catalogue.ClusterDc.Id || issue.Id == Catalogue.DlmUnknown.Id
-            ? StepResult.Wait(run, s_idlePoll, issue.Why)
-            : LeaveParked(run with { Reason = $"{run.Reason}; not rebooted, because {issue}" });
+        return WaitOrPark(run, issue);
     }
+
+    // The same question as before a planned reboot. What is certain decides, even if something else is unknown.
+    private StepResult? WaitUntilRebootIsSafe(Run run, ClusterView view)
+    {
+        var issues = RebootSafety.CheckRollback(ports, view, run.Node, run.Policy, run.Drain);
+        return issues.OrderBy(MayPass).FirstOrDefault() is { } issue ? WaitOrPark(run, issue) : null;
+    }
+
+    private StepResult WaitOrPark(Run run, Issue issue) => MayPass(issue)
+        ? StepResult.Wait(run, s_idlePoll, issue.Why)
+        : LeaveParked(run with { Reason = $"{run.Reason}; not rebooted, because {issue}. Fix that first" });
+
+    // Without a DC, it is unknown whether another node is down. Usually, a new one is elected within seconds. And a
+    // tool that has failed may answer the next time.
+    private static bool MayPass(Issue issue) => issue.Id == Catalogue.ClusterDc.Id
+        || issue.Id == Catalogue.DlmUnknown.Id
+        || issue.Id == Catalogue.SurvivableUnknown.Id
+        || issue.Id == Catalogue.RebootUnknown.Id;
 
     // The node may only be unhealthy because another one was lost. Until corosync notices that, all seem to be online.
     private bool IsLossVisible(Run run) => Elapsed(run) >= s_shortWait

@@ -17,6 +17,31 @@ public sealed class ClusterSetupChecksTests
     [Test]
     public void a_correct_setup_has_no_issues() => Assert.That(ClusterSetupChecks.Check(s_well), Is.Empty);
 
+    [TestCase(true, "warning quorum.device-stopped")]
+    [TestCase(false, null)]
+    public void absent_votes_are_no_reason_to_add_a_quorum_device(bool isOnline, string? finding) =>
+        ClusterSetupChecks.Check(s_well with
+        {
+            Votes = Fact.Known(s_votes with { Total = 2, Absent = 1 }),
+            Cluster = Views.Cluster.With("b", node => node with { Online = isOnline }),
+        }).Expect(finding);
+
+    [Test]
+    public void the_timeout_of_a_disk_is_changed_on_the_disk()
+    {
+        var properties = new Dictionary<string, string> { ["have-watchdog"] = "true" };
+        var design = s_well with
+        {
+            Config = Fact.Known(Views.Config with { Properties = properties }),
+            Watchdog = Fact.Known(TimeSpan.FromSeconds(2)),
+            SbdDisks = ["/dev/a", "/dev/b"],
+        };
+
+        Assert.That(
+            ClusterSetupChecks.Check(design).The("sbd.watchdog").Remedy,
+            Does.Contain("sbd -d /dev/a -d /dev/b -1 5 -4 10 create").And.Not.Contain("SBD_WATCHDOG_TIMEOUT"));
+    }
+
     [TestCase(2999, true)]
     [TestCase(3000, false)]
     [TestCase(10000, false)]

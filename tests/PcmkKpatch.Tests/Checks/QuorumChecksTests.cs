@@ -38,6 +38,26 @@ public sealed class QuorumChecksTests
     }
 
     [Test]
+    public void with_two_node_sbd_without_a_disk_resets_the_remaining_node()
+    {
+        var votes = s_twoNode with { IsLastNodeReset = true };
+
+        Expect("survivable.quorum", votes, "sbd resets the other node");
+        Assert.That(QuorumChecks.Describe(votes), Does.Not.Contain("keeps quorum"));
+    }
+
+    [TestCase(true, "systemctl enable --now corosync-qdevice")]
+    [TestCase(false, "bring the missing nodes back")]
+    public void votes_that_no_offline_node_explains_are_those_of_a_stopped_device(bool isOnline, string remedy)
+    {
+        var view = Views.Cluster.With("b", node => node with { Online = isOnline });
+
+        var issue = QuorumChecks.Check(s_three with { Total = 2, Absent = 1 }, view).Expect("survivable.quorum")[0];
+
+        Assert.That(issue.Remedy, Does.Contain(remedy));
+    }
+
+    [Test]
     public void with_two_node_there_must_be_a_remaining_node() =>
         Expect("survivable.quorum", s_twoNode with { Total = 1 }, "0 of 1");
 

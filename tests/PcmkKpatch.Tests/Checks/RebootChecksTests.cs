@@ -30,7 +30,16 @@ public sealed class RebootChecksTests
     {
         var votes = new VotesView { Total = 2, Quorum = 1, Own = 1, TwoNode = isTwoNode, WaitForAll = waitsForAll };
 
-        Assert.That(RebootChecks.CheckStartAlone(votes, "a").Any(), Is.EqualTo(isRefused));
+        Assert.That(RebootSafety.CheckStartAlone(votes, "a").Any(), Is.EqualTo(isRefused));
+    }
+
+    [TestCase(89, null)]
+    [TestCase(90, "reboot.sbd-delay")]
+    public void sbd_must_start_before_systemd_gives_up(int seconds, string? id)
+    {
+        var sbd = new SbdDelay(TimeSpan.FromSeconds(seconds), StartTimeout: TimeSpan.FromSeconds(90));
+
+        Check(s_start with { SbdDelay = Fact.Known<SbdDelay?>(sbd) }).Expect(id);
     }
 
     [Test]
@@ -48,7 +57,10 @@ public sealed class RebootChecksTests
         Check(s_start with { IsEnabled = Fact.Known(false) }).Expect("reboot.cluster-disabled");
         Check(s_start with { StartState = Fact.Known("online") }).Expect("reboot.start-state");
         Check(s_start with { LosesSbd = Fact.Known(true) }).Expect("reboot.sbd-disabled");
+        Check(s_start with { LosesQuorumDevice = Fact.Known(true) }).Expect("reboot.qdevice-disabled");
         var unknown = Fact.Unknown<bool>("no systemd");
+        Check(s_start with { LosesQuorumDevice = unknown, SbdDelay = Fact.Unknown<SbdDelay?>("no disk") })
+            .Expect("reboot.unknown", "reboot.unknown");
         Check(new(unknown, Fact.Unknown<string>("no file"), unknown, Fact.Unknown<IReadOnlyList<string>>("no systemd")))
             .Expect("reboot.unknown", "reboot.unknown", "reboot.unknown", "reboot.unknown");
     }
@@ -117,5 +129,5 @@ public sealed class RebootChecksTests
     private static IEnumerable<Issue> CheckNext(Fact<NextKernelView> next, Policy policy, int offers = 1) =>
         NextKernelChecks.Check(Old, Offer(offers), next, policy);
 
-    private static IEnumerable<Issue> Check(ClusterStart start) => RebootChecks.CheckClusterStart(start, "a");
+    private static IEnumerable<Issue> Check(ClusterStart start) => RebootSafety.CheckClusterStart(start, "a");
 }

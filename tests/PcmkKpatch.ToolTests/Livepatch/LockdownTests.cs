@@ -78,6 +78,7 @@ internal sealed class LockdownTests : IDisposable
         Assert.That(IsUnsignedRefused(), Is.False);
     }
 
-    private bool IsUnsignedRefused() => PatchChecks.CheckTrust(Tests.Views.Module, new SysKernel(_files.Root).Read(), [])
-        .Any(issue => issue.Id == "patch.unsigned");
+    private bool IsUnsignedRefused() =>
+        PatchChecks.CheckTrust(Tests.Views.Module, new SysKernel(_files.Root).Read(), [])
+            .Any(issue => issue.Id == "patch.unsigned");
 }
