@@ -3,7 +3,7 @@ namespace PcmkKpatch.Tests.Simulation;
 /// <summary>
 /// The ports of a simulated node. Every call passes through <see cref="Call{T}"/>, which applies the faults.
 /// </summary>
-internal sealed class SimPorts(World world, SimNode node)
+internal sealed partial class SimPorts(World world, SimNode node)
     : ICluster,
         ITokenStore,
         IHoldStore,
@@ -220,29 +220,6 @@ internal sealed class SimPorts(World world, SimNode node)
     });
 
     string? IBootStore.Enable() => Words("Boot.Enable", node.Disk.Boot.Enable);
-
-    Fact<string> IBootLoader.ReadNextKernel()
-    {
-        try
-        {
-            return Call("BootLoader.ReadNextKernel", () => Fact.Known(node.Disk.Boot.NextKernel));
-        }
-        catch (ToolFailedException e)
-        {
-            return Fact.Unknown<string>(e.Message);
-        }
-    }
-
-    string? IBootLoader.FindWhyNoPatches(string release) =>
-        release == SimKernel.NewerRelease ? node.Disk.Boot.WhyNoPatches : null;
-
-    string? IBootLoader.CheckFiles(string release) => Words("BootLoader.CheckFiles", () => null);
-
-    string? IBootLoader.TryOnce(string release, string? afterwards) =>
-        Words("BootLoader.TryOnce", () => node.Disk.Boot.TryOnce(release, afterwards));
-
-    string? IBootLoader.SetDefault(string release) =>
-        Words("BootLoader.SetDefault", () => node.Disk.Boot.SetDefault(release));
 
     PatchProbation? IProbationStore.Read() => Call("Probation.Read", () => node.Disk.Probation);
 
