@@ -15,17 +15,23 @@ internal static class NodeAttributes
     /// <param name="onlyIfIdle">
     /// Publish nothing while the DC is busy: after a change, it starts nothing new until all operations have ended.
     /// </param>
-    /// <returns>False if the DC is busy, so that something is not published yet.</returns>
+    /// <param name="onlyIfJoined">
+    /// Publish nothing before this node has joined, because attrd writes to the CIB (law 5). An idle DC implies that.
+    /// </param>
+    /// <returns>False if something is not published yet: the DC is busy, or this node has not joined.</returns>
     /// <exception cref="ToolFailedException">
     /// attrd_updater failed, or all attributes together took too long. The next call writes the rest.
     /// </exception>
-    public static bool Publish(IReadOnlyDictionary<string, string> values, bool onlyIfIdle = false)
+    public static bool Publish(
+        IReadOnlyDictionary<string, string> values, bool onlyIfIdle = false, bool onlyIfJoined = false)
     {
         var published = Files.ReadPairs(Paths.Published);
         var changed = values.Where(v => published.GetValueOrDefault(v.Key) != Shown(v.Value)).ToList();
         if (changed.Count == 0)
             return true;
         if (onlyIfIdle && !PacemakerCluster.IsIdle())
+            return false;
+        if (onlyIfJoined && !CibWriter.HasJoined(CrmNode.LocalName()))
             return false;
         Send(changed, published);
         return true;
@@ -148,7 +154,7 @@ internal static class NodePublisher
 
     /// <summary>Publishes only what the node is doing, at once.</summary>
     public static void Publish(NodeState state) => NodeAttributes.Publish(
-        new Dictionary<string, string> { [AttributeNames.State] = state.ToAttribute() });
+        new Dictionary<string, string> { [AttributeNames.State] = state.ToAttribute() }, onlyIfJoined: true);
 
     /// <param name="kernel">The kernel as it was just read.</param>
     /// <param name="rehearsed">The result of this node's rehearsals. Null leaves the published one unchanged.</param>

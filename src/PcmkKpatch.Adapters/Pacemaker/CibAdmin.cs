@@ -77,6 +77,20 @@ internal static class CibAdmin
     private static string? QueryValue(string path) =>
         QueryPath(path + "]") is [.., var found] ? found.Required(Name, "value") : null;
 
+    /// <summary>Something is at that path. This needs no XML reader, so the agent can ask it.</summary>
+    public static bool Has(string path)
+    {
+        string[] arguments = ["--query", "--no-children", "--xpath", path];
+        var answer = Tool.TryRun(Name, arguments);
+        return answer.ExitCode switch
+        {
+            0 => true,
+            NoSuchObject => false,
+            CrmMon.Disconnected => throw CrmMon.NotRunning(Name),
+            _ => throw Tool.Failed(Name, arguments, answer),
+        };
+    }
+
     // The elements at that path.
     private static IReadOnlyList<XmlElement> QueryPath(string path)
     {
@@ -156,7 +170,7 @@ internal static class CibAdmin
         string[] where = node is null
             ? ["--type", "crm_config", "--set-name", SetId]
             : ["--node", node, "--lifetime", "forever"];
-        Tool.Run("crm_attribute", [.. where, "--name", HoldName, "--update", text]);
+        CibWriter.Run("crm_attribute", [.. where, "--name", HoldName, "--update", text]);
     }
 
     /// <summary>
@@ -170,7 +184,7 @@ internal static class CibAdmin
         if (hold.Node is { } node && !node.Contains('\'', StringComparison.Ordinal))
         {
             string[] where = ["--node", node, "--lifetime", "forever", "--name", HoldName, "--id", hold.Id];
-            Tool.Run("crm_attribute", [.. where, "--delete"]);
+            CibWriter.Run("crm_attribute", [.. where, "--delete"]);
             return;
         }
 
@@ -179,7 +193,7 @@ internal static class CibAdmin
 
     /// <summary>Deletes the nvpair with that id, if it exists.</summary>
     public static void Delete(string id) =>
-        Tool.Run(Name, ["--delete", "--xml-text", $"<nvpair id=\"{Escape(id)}\"/>"]);
+        CibWriter.Run(Name, ["--delete", "--xml-text", $"<nvpair id=\"{Escape(id)}\"/>"]);
 
     /// <summary>Writes a value, or replaces it.</summary>
     /// <returns>False if our property set is missing: then no run was ever started in this cluster.</returns>
@@ -191,13 +205,13 @@ internal static class CibAdmin
 
     /// <summary>Deletes that request. cibadmin reports success even if there is another one, or none.</summary>
     public static void DeleteRehearsal(string value) =>
-        Tool.Run(Name, ["--delete", "--xpath", $"{RehearsalPath} and @value='{value}']"]);
+        CibWriter.Run(Name, ["--delete", "--xpath", $"{RehearsalPath} and @value='{value}']"]);
 
     /// <summary>
     /// Keeps our own agent off a node. The cluster does not probe for it there either: the agent is about to be
     /// removed.
     /// </summary>
-    public static void KeepOff(string id, string resource, string node) => Tool.Run(Name,
+    public static void KeepOff(string id, string resource, string node) => CibWriter.Run(Name,
     [
         "--modify", "--allow-create", "-o", "constraints", "--xml-text",
         $"<rsc_location id=\"{id}\" rsc=\"{Escape(resource)}\" node=\"{Escape(node)}\" score=\"-INFINITY\""
@@ -208,7 +222,7 @@ internal static class CibAdmin
     public static void KeepOffUntil(DateTimeOffset end, string id, string resource, string node)
     {
         var time = end.ToString("u");
-        Tool.Run(Name,
+        CibWriter.Run(Name,
         [
             "--modify", "--allow-create", "-o", "constraints", "--xml-text",
             $"<rsc_location id=\"{id}\" rsc=\"{Escape(resource)}\">"
@@ -220,7 +234,7 @@ internal static class CibAdmin
 
     /// <summary>Deletes such a constraint, if it exists.</summary>
     public static void LiftKeepOff(string id) =>
-        Tool.Run(Name, ["--delete", "-o", "constraints", "--xml-text", $"<rsc_location id=\"{id}\"/>"]);
+        CibWriter.Run(Name, ["--delete", "-o", "constraints", "--xml-text", $"<rsc_location id=\"{id}\"/>"]);
 
     /// <summary>
     /// Raises num_updates, the last part of the CIB's version. Each change of the configuration resets it to 0. A node
@@ -232,7 +246,7 @@ internal static class CibAdmin
         const string Updates = "10000";
         string[] arguments =
             ["--modify", "--xpath", $"/cib[@num_updates<{Updates}]", "--xml-text", $"<cib num_updates=\"{Updates}\"/>"];
-        var answer = Tool.TryRun(Name, arguments);
+        var answer = CibWriter.TryRun(Name, arguments);
         if (answer.ExitCode is not (0 or NoSuchObject))
             throw Tool.Failed(Name, arguments, answer);
     }
@@ -245,7 +259,7 @@ internal static class CibAdmin
         var nvpairs = string.Concat(values.Select(value => value.Xml));
         string[] arguments =
             [.. how, "--xml-text", $"<cluster_property_set id=\"{SetId}\">{nvpairs}</cluster_property_set>"];
-        var answer = Tool.TryRun(Name, arguments);
+        var answer = CibWriter.TryRun(Name, arguments);
         if (answer.ExitCode != 0 && answer.ExitCode != refused)
             throw Tool.Failed(Name, arguments, answer);
         return answer.ExitCode == 0;
@@ -273,7 +287,7 @@ internal static class CibAdmin
         if (to is null)
         {
             // cibadmin reports success even if there was nothing to delete.
-            Tool.Run(Name, ["--delete", "--xpath", $"{TokenPath} and @value='{from}']"]);
+            CibWriter.Run(Name, ["--delete", "--xpath", $"{TokenPath} and @value='{from}']"]);
             return QueryToken() is null;
         }
 

@@ -151,6 +151,8 @@ internal static class CibQuarantines
             return;
         }
 
+        // Before this node has joined, its CIB may be out of date.
+        CibWriter.RequireMembership();
         ProbationStore.ClearQuarantine(quarantine.Build, host);
         CibAdmin.Delete(IdOf(quarantine));
     }

@@ -35,13 +35,17 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
     /// Has the attribute daemon write the attributes of all nodes to the CIB again, see
     /// <see cref="ClusterView.HasLostAttributes"/>.
     /// </summary>
-    public static void RestoreAttributes() => Tool.Run("attrd_updater", ["--refresh"], s_restoreDeadline);
+    public static void RestoreAttributes()
+    {
+        CibWriter.RequireMembership();
+        Tool.Run("attrd_updater", ["--refresh"], s_restoreDeadline);
+    }
 
     /// <summary>Deletes the history of a resource on a node. The cluster then probes the resource there.</summary>
     public static void Refresh(string resource, string node)
     {
         string[] arguments = ["--refresh", "--resource", resource, "--node", node];
-        var answer = Tool.TryRun("crm_resource", arguments);
+        var answer = CibWriter.TryRun("crm_resource", arguments);
         // If it could not do that, its exit code may still be 0: refresh_resource() in tools/crm_resource.c.
         var isFailed = (answer.Output + answer.Errors).Contains("unable to clean", StringComparison.OrdinalIgnoreCase);
         if (isFailed || answer.ExitCode != 0)
@@ -128,8 +132,14 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
     public IReadOnlyList<Downtime> ReadDowntimes(DateTimeOffset since) =>
         OperationHistory.ReadDowntimes(CibAdmin.Query().OpenText(), since);
 
-    private string ChangeStandby(params string[] change) =>
-        Tool.Run("crm_attribute", ["--node", node(), "--lifetime", "forever", "--name", "standby", .. change]);
+    // crm_attribute has no compare-and-set. So look for your standby last, right before the write.
+    private string ChangeStandby(params string[] change)
+    {
+        CibWriter.RequireMembership();
+        return ReadStandby() is { IsOurs: false } standby && CibBoolean.IsTrue(standby.Permanent)
+            ? ""
+            : Tool.Run("crm_attribute", ["--node", node(), "--lifetime", "forever", "--name", "standby", .. change]);
+    }
 
     /// <summary>The cluster has a DC, and it has nothing left to do.</summary>
     public static bool IsIdle()

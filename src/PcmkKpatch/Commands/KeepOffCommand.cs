@@ -7,6 +7,7 @@ namespace PcmkKpatch.Commands;
 internal sealed class KeepOffCommand(ICluster cluster, IHost host)
 {
     private const string OrStopCluster = "or stop the cluster on this node (pcs cluster stop), then remove the package";
+    private const string TypeLift = "type pcmk-kpatch keep-off --lift here: it lets the agent run on this node again";
     private const string Temporary = "-temporary";
     // Longer than a removal waits for the agent.
     private static readonly TimeSpan s_lifetime = TimeSpan.FromMinutes(10);
@@ -59,6 +60,7 @@ internal sealed class KeepOffCommand(ICluster cluster, IHost host)
     {
         if (SystemdUnits.MayClusterRun())
         {
+            WaitUntilJoined();
             var config = ClusterQuery.ReadConfig();
             var lasting = config.KeptAway.Where(k => k.IsOurs && k.Node == host.Node).Select(k => k.Id);
             foreach (var id in lasting.Concat(Ids(config.Agents).Select(name => name + Temporary)))
@@ -73,8 +75,7 @@ internal sealed class KeepOffCommand(ICluster cluster, IHost host)
         var onDisk = File.Exists(CibOnDisk.Path) ? File.ReadAllText(CibOnDisk.Path) : "";
         if (!onDisk.Contains(KeptAway.OwnPrefix, StringComparison.Ordinal))
             return Exit.NothingToDo;
-        return Terminal.Refuse("the cluster is stopped on this node. After you start it, type pcmk-kpatch keep-off "
-            + "--lift here: it lets the agent run on this node again");
+        return Terminal.Refuse($"the cluster is stopped on this node. After you start it, {TypeLift}");
     }
 
     private int KeepOff()
@@ -111,6 +112,18 @@ internal sealed class KeepOffCommand(ICluster cluster, IHost host)
             + "package is installed again. If you remove the package from all nodes, type "
             + $"pcs resource delete {agents[0].Id}");
         return Exit.NothingToDo;
+    }
+
+    // You may install the package while the cluster starts. Until then, the CIB is an old one from the disk.
+    private void WaitUntilJoined()
+    {
+        var began = Environment.TickCount64;
+        while (!CibWriter.HasJoined(host.Node))
+        {
+            if (Environment.TickCount64 - began > s_untilIdle.TotalMilliseconds)
+                throw new ToolFailedException(host.Node, null, $"has not joined the cluster. When it has, {TypeLift}");
+            Thread.Sleep(s_pause);
+        }
     }
 
     // A change of the CIB would delay services that are moving. If that takes too long, or there is no DC, continue.
@@ -208,7 +221,7 @@ internal sealed class KeepOffCommand(ICluster cluster, IHost host)
         try
         {
             NodeAttributes.Forget();
-            NodeAttributes.Publish(AttributeNames.OfAgent.ToDictionary(name => name, _ => ""));
+            NodeAttributes.Publish(AttributeNames.OfAgent.ToDictionary(name => name, _ => ""), onlyIfJoined: true);
         }
         catch (ToolFailedException)
         {
