@@ -26,8 +26,9 @@ internal static class CibAdmin
     // The id of our property set. Ids are unique in the whole CIB, so it must not be one that you may give a resource.
     private const string SetId = "pcmk-kpatch-properties";
 
-    // Exit codes of Pacemaker's crm_exit_t, as tried on 2.0.5, 2.1.5 and 3.0.
-    private const int NoSuchObject = 105;
+    /// <summary>Exit codes of Pacemaker's crm_exit_t, as tried on 2.0.5, 2.1.5 and 3.0.</summary>
+    public const int NoSuchObject = 105;
+
     private const int AlreadyExists = 108;
 
     private const string SetPath = $"//crm_config/cluster_property_set[@id='{SetId}'";
@@ -46,6 +47,9 @@ internal static class CibAdmin
             _ => throw Tool.Failed(Name, arguments, answer),
         };
     }
+
+    /// <summary>A text that changes with each change of the CIB: its first tag, with its version.</summary>
+    public static string QueryVersion() => Tool.Run(Name, ["--query", "--no-children", "--xpath", "/cib"]);
 
     /// <summary>Reads the standby attributes of a node, the transient and the permanent one.</summary>
     public static Standby QueryStandby(string node)
@@ -235,21 +239,6 @@ internal static class CibAdmin
     /// <summary>Deletes such a constraint, if it exists.</summary>
     public static void LiftKeepOff(string id) =>
         CibWriter.Run(Name, ["--delete", "-o", "constraints", "--xml-text", $"<rsc_location id=\"{id}\"/>"]);
-
-    /// <summary>
-    /// Raises num_updates, the last part of the CIB's version. Each change of the configuration resets it to 0. A node
-    /// that starts also counts from 0, and has up to 35 updates when it joins. If that is more than the cluster has,
-    /// its nearly empty status counts as the newer one: cib_process_replace() in lib/cib/cib_ops.c.
-    /// </summary>
-    public static void BumpVersion()
-    {
-        const string Updates = "10000";
-        string[] arguments =
-            ["--modify", "--xpath", $"/cib[@num_updates<{Updates}]", "--xml-text", $"<cib num_updates=\"{Updates}\"/>"];
-        var answer = CibWriter.TryRun(Name, arguments);
-        if (answer.ExitCode is not (0 or NoSuchObject))
-            throw Tool.Failed(Name, arguments, answer);
-    }
 
     private static string Escape(string text) => SecurityElement.Escape(text);
 

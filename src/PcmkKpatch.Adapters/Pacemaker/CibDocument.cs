@@ -169,8 +169,8 @@ internal sealed class CibDocument
 /// </remarks>
 internal sealed class CibCopy : IDisposable
 {
-    // Enough for a standby attribute, and for characters that are escaped in a longer form than before.
-    private const int FreeSpace = 4096;
+    // Enough for a hundred attributes, and for characters that are escaped in a longer form than before.
+    private const int FreeSpace = 16 * 1024;
 
     // Both have the same length. The scheduler ignores an option that it does not know.
     private static readonly byte[] s_capacityOption = "\"placement-strategy\""u8.ToArray();
@@ -226,9 +226,11 @@ internal sealed class CibCopy : IDisposable
         Restore();
     }
 
-    public void SetStandby(string node) => WriteStandby(node, Standby.OurValue);
+    public void SetStandby(string node) => WriteAttributes(node, [new("standby", Standby.OurValue)]);
 
-    public void ClearStandby(string node) => WriteStandby(node, "off");
+    /// <summary>Ends the standby of the node, and gives it these attributes.</summary>
+    public void ClearStandby(string node, IReadOnlyDictionary<string, string>? attributes = null) => WriteAttributes(
+        node, [.. attributes ?? new Dictionary<string, string>(), new("standby", "off")]);
 
     /// <summary>Makes the node's state what the controller leaves after the node was fenced.</summary>
     public void SetFenced(string node) => Change(node, state =>
@@ -243,17 +245,20 @@ internal sealed class CibCopy : IDisposable
 
     public void Dispose() => _file.Dispose();
 
-    // Writes the transient attribute, because it overrides the permanent one. attrd writes the same elements.
-    private void WriteStandby(string node, string value) => Change(node, state =>
+    // Writes transient attributes, because they override the permanent ones. attrd writes the same elements.
+    private void WriteAttributes(string node, List<KeyValuePair<string, string>> attributes) => Change(node, state =>
     {
         var id = state.GetAttribute("id");
         var set = GetOrAdd(GetOrAdd(state, "transient_attributes", id), "instance_attributes", $"status-{id}");
-        foreach (var old in set.Children().Where(pair => pair.GetAttribute("name") == "standby").ToList())
-            set.RemoveChild(old);
-        var standby = (XmlElement)set.AppendChild(state.OwnerDocument.CreateElement("nvpair"))!;
-        standby.SetAttribute("id", $"status-{id}-standby");
-        standby.SetAttribute("name", "standby");
-        standby.SetAttribute("value", value);
+        foreach (var (name, value) in attributes)
+        {
+            foreach (var old in set.Children().Where(pair => pair.GetAttribute("name") == name).ToList())
+                set.RemoveChild(old);
+            var added = (XmlElement)set.AppendChild(state.OwnerDocument.CreateElement("nvpair"))!;
+            added.SetAttribute("id", $"status-{id}-{CibHistory.XmlName(name)}");
+            added.SetAttribute("name", name);
+            added.SetAttribute("value", value);
+        }
     });
 
     private void Change(string node, Action<XmlElement> change)

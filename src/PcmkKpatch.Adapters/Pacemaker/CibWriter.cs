@@ -12,17 +12,38 @@ internal static class CibWriter
     public static Func<Membership> ReadMembership { get; set; } = AskCluster;
 
     /// <exception cref="ToolFailedException">The tool failed, or this node must not write.</exception>
-    public static string Run(string tool, IReadOnlyList<string> arguments)
+    public static string Run(string tool, IReadOnlyList<string> arguments, Func<bool>? isStillWanted = null)
     {
-        RequireMembership();
-        return Tool.Run(tool, arguments);
+        var answer = TryRun(tool, arguments, isStillWanted);
+        return answer.ExitCode == 0 ? answer.Output : throw Tool.Failed(tool, arguments, answer);
     }
 
+    /// <param name="tool">The tool.</param>
+    /// <param name="arguments">Its arguments.</param>
+    /// <param name="isStillWanted">Is asked last, right before the write. If it is false, nothing is written.</param>
     /// <exception cref="ToolFailedException">The tool did not answer, or this node must not write.</exception>
-    public static ToolAnswer TryRun(string tool, IReadOnlyList<string> arguments)
+    public static ToolAnswer TryRun(string tool, IReadOnlyList<string> arguments, Func<bool>? isStillWanted = null)
     {
         RequireMembership();
-        return Tool.TryRun(tool, arguments);
+        if (isStillWanted?.Invoke() == false)
+            return new ToolAnswer(0, "", "");
+        var answer = Tool.TryRun(tool, arguments);
+        // The change itself was made, so a failure of this is not reported.
+        if (answer.ExitCode == 0)
+            _ = Attempt.Run(RaiseUpdates);
+        return answer;
+    }
+
+    /// <summary>
+    /// Raises num_updates, the last part of the CIB's version. Each change of the configuration resets it to 0. A node
+    /// that starts also counts from 0, and has up to 35 updates when it joins: one for each attribute of the others. If
+    /// that is more than the cluster has, its nearly empty status counts as the newer one, and the tickets are lost:
+    /// cib_process_replace() in lib/cib/cib_ops.c. So this follows each change that we make.
+    /// </summary>
+    public static void BumpVersion()
+    {
+        RequireMembership();
+        RaiseUpdates();
     }
 
     /// <exception cref="ToolFailedException">This node must not write, or that is unknown.</exception>
@@ -44,5 +65,15 @@ internal static class CibWriter
         var node = CrmNode.LocalName();
         var hasJoined = HasJoined(node);
         return new Membership(node, hasJoined, hasQuorum.Await() || CibAdmin.Has($"{Quorum} and @value='ignore']"));
+    }
+
+    private static void RaiseUpdates()
+    {
+        const string Updates = "10000";
+        string[] arguments =
+            ["--modify", "--xpath", $"/cib[@num_updates<{Updates}]", "--xml-text", $"<cib num_updates=\"{Updates}\"/>"];
+        var answer = Tool.TryRun(CibAdmin.Name, arguments);
+        if (answer.ExitCode is not (0 or CibAdmin.NoSuchObject))
+            throw Tool.Failed(CibAdmin.Name, arguments, answer);
     }
 }

@@ -93,6 +93,7 @@ internal sealed record CrmMon
         private bool? _fencing;
         private bool _isComplete;
         private bool _hasDaemonState;
+        private bool _isUniqueClone;
         private string _attributesOf = "";
         private string _bundle = "";
         private string _group = "";
@@ -112,11 +113,7 @@ internal sealed record CrmMon
                 StopAllResources = _stopAll.Value,
                 Fencing = _fencing,
                 FenceHistory = _history.Contains(null) ? null : _history.OfType<FenceEvent>().ToList(),
-                Nodes =
-                [
-                    .. _nodes.Select(node =>
-                        _attributes.TryGetValue(node.Name, out var own) ? node with { Attributes = own } : node),
-                ],
+                Nodes = [.. _nodes.Select(Complete)],
                 Resources =
                 [
                     .. _resources.Select(resource => resource with
@@ -167,6 +164,14 @@ internal sealed record CrmMon
             }
         }
 
+        private NodeView Complete(NodeView node) => node with
+        {
+            Attributes = _attributes.GetValueOrDefault(node.Name) ?? node.Attributes,
+            LastFenced = _history.Where(fence => fence?.Target == node.Name)
+                .Where(fence => fence is { Result: FenceResult.Succeeded, Action: not "on" })
+                .Max(fence => fence!.Completed),
+        };
+
         private void VisitSummary(XmlReader element)
         {
             if (element.Name == "current_dc")
@@ -203,6 +208,10 @@ internal sealed record CrmMon
             {
                 _bundle = element.Required(Name, "id");
             }
+            else if (element.Name == "clone")
+            {
+                _isUniqueClone = element.GetAttribute("unique") == "true";
+            }
             else if (element.Name == "group")
             {
                 _group = element.Required(Name, "id").Split(':')[0];
@@ -214,6 +223,7 @@ internal sealed record CrmMon
                     Bundle = ancestors.Contains("bundle") ? _bundle : null,
                     Group = ancestors.Contains("group") ? _group : null,
                     IsClone = ancestors.Contains("clone"),
+                    UniqueInstance = ancestors.Contains("clone") && _isUniqueClone ? element.GetAttribute("id") : null,
                 });
             }
             else if (element.Name == "node" && ancestors is [.., "resource"])

@@ -80,22 +80,10 @@ internal sealed class Simulation : IDisposable
         return Forecast.OfLoss(node, Plan(Unchanged(node)), drained, lost);
     });
 
-    /// <summary>
-    /// The resources that would start or be promoted on the node without its standby, and that are not about to start
-    /// anywhere else.
-    /// </summary>
-    public IReadOnlyList<string> OnlyStartsOn(string node)
-    {
-        static bool IsStart(PlannedAction action) =>
-            action is { Operation: "start" or "promote" or "migrate_from", IsOurs: false };
-        static string ResourceOf(PlannedAction action) => action.Resource.Split(':')[0];
-        var startsAnyway = Plan(Unchanged(node)).Where(IsStart).Select(ResourceOf).ToHashSet();
-        var returned = Plan(($"{node} has returned", copy => copy.ClearStandby(node)));
-        return
-        [
-            .. returned.Where(action => IsStart(action) && action.Node == node).Select(ResourceOf).Except(startsAnyway),
-        ];
-    }
+    /// <inheritdoc cref="IImpactForecast.Return"/>
+    public ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) => new(
+        WithStandby: Plan(Unchanged(node)),
+        WithoutStandby: Plan(($"{node} has returned", copy => copy.ClearStandby(node, attributes))));
 
     /// <summary>Waits for the simulations that still run, and deletes the copy of the CIB.</summary>
     public void Dispose()

@@ -21,6 +21,7 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
     private static readonly TimeSpan s_restoreInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_restoreDeadline = TimeSpan.FromSeconds(5);
 
+    private readonly ReturnForecasts _returns = new();
     private string? _dc;
     private long? _restored;
     private CrmMon? _newest;
@@ -76,7 +77,7 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
     public PacemakerForecast BeginForecast()
     {
         _newest = null;
-        return new PacemakerForecast(() => _newest ?? CrmMon.Ask());
+        return new PacemakerForecast(() => _newest ?? CrmMon.Ask()) { Returns = _returns };
     }
 
     private bool IsRestoreDue =>
@@ -127,19 +128,15 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
         throw new ToolFailedException("crm_attribute", null, $"{matches}. None was deleted. Delete one: {command}");
     }
 
-    public void BumpCibVersion() => CibAdmin.BumpVersion();
+    public void BumpCibVersion() => CibWriter.BumpVersion();
 
     public IReadOnlyList<Downtime> ReadDowntimes(DateTimeOffset since) =>
         OperationHistory.ReadDowntimes(CibAdmin.Query().OpenText(), since);
 
     // crm_attribute has no compare-and-set. So look for your standby last, right before the write.
-    private string ChangeStandby(params string[] change)
-    {
-        CibWriter.RequireMembership();
-        return ReadStandby() is { IsOurs: false } standby && CibBoolean.IsTrue(standby.Permanent)
-            ? ""
-            : Tool.Run("crm_attribute", ["--node", node(), "--lifetime", "forever", "--name", "standby", .. change]);
-    }
+    private string ChangeStandby(params string[] change) => CibWriter.Run(
+        "crm_attribute", ["--node", node(), "--lifetime", "forever", "--name", "standby", .. change],
+        isStillWanted: () => ReadStandby() is var standby && (standby.IsOurs || !CibBoolean.IsTrue(standby.Permanent)));
 
     /// <summary>The cluster has a DC, and it has nothing left to do.</summary>
     public static bool IsIdle()
@@ -221,6 +218,9 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
         _simulation = new(() => new Simulation(() => _document.Value));
     }
 
+    /// <summary>The worker keeps it from one step to the next.</summary>
+    public ReturnForecasts Returns { get; init; } = new();
+
     public CrmMon Mon() => _mon.Value;
 
     public ClusterConfig Config() => _cib.Value.GetClusterConfig();
@@ -275,12 +275,9 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
 
     public Forecast Loss(string node) => _simulation.Value.Loss(node);
 
-    /// <summary>This reads the CIB again: a run asks it repeatedly while your health_check runs.</summary>
-    public IReadOnlyList<string> OnlyStartsOn(string node)
-    {
-        using var simulation = new Simulation(CibAdmin.Query);
-        return simulation.OnlyStartsOn(node);
-    }
+    /// <summary>This looks at the CIB again: a run asks it repeatedly while your health_check runs.</summary>
+    public ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>
+        Returns.Read(node, attributes);
 
     public IReadOnlyList<MoveConstraint> MoveConstraints() => _cib.Value.GetMoveConstraints();
 

@@ -36,7 +36,7 @@ public static class ImpactChecks
     {
         var mustMove = view.Resources
             .Where(resource => resource.Nodes.Contains(node) && !resource.IsOurs && !resource.IsFenceDevice)
-            .Any(resource => !MayStop(resource.Bundle ?? resource.Id, mayStop));
+            .Any(resource => !new Outage(resource.Bundle ?? resource.Id).IsAllowedBy(mayStop));
         var others = view.Nodes.Where(other => other.IsMember && other.Name != node).ToList();
         // crm_mon also shows a node that is joining as in standby.
         var areAllInStandby = others.TrueForAll(other => other is { Standby: true, Pending: false });
@@ -61,7 +61,7 @@ public static class ImpactChecks
         if (FindStranded(forecast, view, mayStop) is not { Count: > 0 } stranded)
             yield break;
         var failures = readFailCounts().Where(failure => failure.IsThresholdReached && failure.Node != forecast.Node)
-            .Where(failure => stranded.Contains(failure.Resource)).ToList();
+            .Where(failure => stranded.Exists(outage => outage.Service == failure.Resource)).ToList();
         foreach (var failure in failures)
             yield return Catalogue.DrainFailedElsewhere.With(failure.Resource, failure.Node);
         // The others may only depend on one that has failed.
@@ -111,82 +111,21 @@ public static class ImpactChecks
             .SelectMany(resource => resource.Nodes).ToHashSet();
     }
 
-    private static List<string> FindWithoutCapacity(
-        Forecast forecast, ClusterView view, IReadOnlyCollection<string> mayStop) =>
-    [
-        .. forecast.LackingCapacity.Distinct()
-            .Where(resource => !MayStop(resource, mayStop) && !KeepsRunning(resource, forecast, view)),
-    ];
-
-    private static List<string> FindStranded(Forecast forecast, ClusterView view, IReadOnlyCollection<string> mayStop)
+    private static List<Outage> FindWithoutCapacity(
+        Forecast forecast, ClusterView view, IReadOnlyCollection<string> mayStop)
     {
-        var stopped = FindStopped(forecast, view).Except(forecast.LackingCapacity).ToList();
-        var demoted = FindDemoted(forecast, view).Except(stopped).Select(resource => $"{resource} (as promoted)");
-        return [.. stopped.Concat(demoted).Where(resource => !MayStop(resource.Split(' ')[0], mayStop)).Distinct()];
+        var lacking = forecast.Stops.Where(stop => forecast.LackingCapacity.Contains(stop.Resource));
+        var services = Availability.Of(view);
+        var strandedAnyway = services.FindStranded(forecast with { Stops = [] }, mayStop);
+        return [.. services.FindStranded(forecast with { Stops = [.. lacking] }, mayStop).Except(strandedAnyway)];
     }
 
-    // A clone loses nothing if another instance still runs, and neither does a bundle with another replica.
-    private static IEnumerable<string> FindStopped(Forecast forecast, ClusterView view)
+    private static List<Outage> FindStranded(Forecast forecast, ClusterView view, IReadOnlyCollection<string> mayStop)
     {
-        foreach (var stop in forecast.Stops)
-        {
-            // The scheduler names the resources inside a replica one by one.
-            var id = WithoutInstance(stop.Resource);
-            var stopping = view.Resources.FirstOrDefault(resource => resource.Id == id);
-            var isReplaced = stopping switch
-            {
-                { Bundle: not null } inBundle => view.Resources.Any(other => IsOtherReplica(other, inBundle, forecast)),
-                { IsClone: true } => KeepsRunning(id, forecast, view),
-                _ => false,
-            };
-            if (!isReplaced)
-                yield return stopping?.Bundle ?? stop.Resource;
-        }
-
-        foreach (var clone in forecast.StopsOfClones)
-        {
-            if (!KeepsRunning(clone, forecast, view))
-                yield return clone;
-        }
+        var withoutCapacity = FindWithoutCapacity(forecast, view, mayStop).Select(outage => outage.Service);
+        var stranded = Availability.Of(view).FindStranded(forecast, mayStop);
+        return [.. stranded.ExceptBy(withoutCapacity, outage => outage.Service)];
     }
-
-    // An instance of the clone is left. Those on the node stop, and those on its guest nodes if their virtual machine
-    // cannot run elsewhere.
-    private static bool KeepsRunning(string clone, Forecast forecast, ClusterView view)
-    {
-        var id = WithoutInstance(clone);
-        var stops = forecast.Stops.Where(stop => WithoutInstance(stop.Resource) == id).Select(stop => stop.Node)
-            .Append(forecast.Node).ToList();
-        return view.Resources.Any(r => r.Active && r.Id == id && r.Nodes.Except(stops).Any());
-    }
-
-    private static bool IsOtherReplica(ResourceView other, ResourceView stopping, Forecast forecast) =>
-        other.Active && other.Bundle == stopping.Bundle && other.Agent == stopping.Agent
-        && !forecast.Stops.Any(stop => other.Id == WithoutInstance(stop.Resource) && other.Nodes.Contains(stop.Node));
-
-    private static IEnumerable<string> FindDemoted(Forecast forecast, ClusterView view)
-    {
-        var promotions = forecast.Promotions.Select(promotion => WithoutInstance(promotion.Resource)).ToList();
-        // The replica of a bundle runs on a guest node, which is named like the replica's connection.
-        bool IsDrained(string node) =>
-            node == forecast.Node || forecast.Stops.Contains(new ResourcePlacement(node, forecast.Node));
-        return forecast.Demotions.Where(demotion => IsDrained(demotion.Node))
-            .Where(demotion => !promotions.Contains(WithoutInstance(demotion.Resource))
-                && !RunsElsewhere(view, demotion.Node, demotion.Resource).Any(instance => instance.Promoted))
-            .Select(demotion => view.Resources
-                .FirstOrDefault(r => r.Id == WithoutInstance(demotion.Resource))?.Bundle ?? demotion.Resource);
-    }
-
-    private static IEnumerable<ResourceView> RunsElsewhere(ClusterView view, string node, string resource) =>
-        view.Resources.Where(r => r.Active && r.Id == WithoutInstance(resource) && r.Nodes.Any(where => where != node));
-
-    private static bool MayStop(string resource, IReadOnlyCollection<string> mayStop) =>
-        mayStop.Contains(StoppedResources.Everything)
-        || mayStop.Contains(resource)
-        || mayStop.Contains(WithoutInstance(resource));
-
-    // "db:1" is an instance of "db".
-    private static string WithoutInstance(string resource) => resource.Split(':')[0];
 }
 
 /// <summary>

@@ -135,39 +135,3 @@ public static class Baseline
         node?[$"{resource}-data-status"] is { Length: > 0 } status
         && !status.StartsWith("STREAMING|", StringComparison.Ordinal);
 }
-
-/// <summary>Finds resources that run on no node. A bundle counts as one resource.</summary>
-public static class StoppedResources
-{
-    /// <summary>Stands for every resource in the list of those that may stay stopped.</summary>
-    public const string Everything = "*";
-
-    /// <summary>The resources that no online node runs, or promotes, although the cluster should.</summary>
-    /// <param name="before">What was active before the drain. What was already down then does not count.</param>
-    /// <param name="view">The cluster.</param>
-    /// <param name="allowed">The ids of resources that may stay stopped while this node is in standby.</param>
-    public static IReadOnlyList<string> Find(
-        IReadOnlyDictionary<string, ResourceLevel> before, ClusterView view, IReadOnlyCollection<string> allowed)
-    {
-        if (allowed.Contains(Everything))
-            return [];
-        var lost = view.Nodes.Where(node => !node.Online || node.Unclean).Select(node => node.Name).ToHashSet();
-        var down = new List<string>();
-        // A stopped fence device still fences, and this program's own agent does not count.
-        var counted = view.Resources.Where(r => !r.IsFenceDevice && !r.IsOurs);
-        foreach (var instances in counted.GroupBy(r => r.Bundle ?? r.Id))
-        {
-            if (allowed.Contains(instances.Key) || instances.Any(r => r.Disabled || !r.Managed))
-                continue;
-            var levels = instances.Select(r => before.GetValueOrDefault(r.Id)).ToList();
-            var isNew = levels.TrueForAll(level => level is null);
-            var running = instances.Where(r => r.Active && r.Nodes.Any(node => !lost.Contains(node))).ToList();
-            var isStopped = running.Count == 0 && (isNew || levels.Exists(level => level?.Active > 0));
-            var isDemoted = !running.Exists(r => r.Promoted) && levels.Exists(level => level?.Promoted > 0);
-            if (isStopped || isDemoted)
-                down.Add(instances.Key);
-        }
-
-        return down;
-    }
-}

@@ -114,6 +114,9 @@ public sealed record NodeView
     /// <summary>The node must be fenced before the cluster knows its state.</summary>
     public required bool Unclean { get; init; }
 
+    /// <summary>When the node was last fenced. Null if the cluster remembers no fence, or does not say.</summary>
+    public DateTimeOffset? LastFenced { get; init; }
+
     /// <summary>The feature set of the node's Pacemaker. Null if crm_mon does not say (before 2.1).</summary>
     public string? FeatureSet { get; init; }
 
@@ -187,6 +190,9 @@ public sealed record ResourceView
 
     /// <summary>It is an instance of a clone.</summary>
     public bool IsClone { get; init; }
+
+    /// <summary>The id with its instance number, if the clone is globally unique; otherwise null.</summary>
+    public string? UniqueInstance { get; init; }
 
     /// <summary>The nodes on which the instance is active.</summary>
     public required IReadOnlyList<string> Nodes { get; init; }

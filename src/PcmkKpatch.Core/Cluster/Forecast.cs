@@ -55,6 +55,21 @@ public sealed record Forecast
     /// </summary>
     public required IReadOnlyList<string> Pending { get; init; }
 
+    /// <summary>What this forecast does to the resources, as actions of the scheduler.</summary>
+    public IEnumerable<PlannedAction> ListActions()
+    {
+        var moves = Moves.Concat(Migrations).Concat(OtherMoves).ToList();
+        return
+        [
+            .. Demotions.Select(demotion => new PlannedAction("demote", demotion.Resource, demotion.Node)),
+            .. Stops.Select(stop => new PlannedAction("stop", stop.Resource, stop.Node)),
+            .. StopsOfClones.Select(clone => new PlannedAction("stop", clone, Node)),
+            .. moves.Select(move => new PlannedAction("stop", move.Resource, move.From)),
+            .. moves.Select(move => new PlannedAction("start", move.Resource, move.To)),
+            .. Promotions.Select(promotion => new PlannedAction("promote", promotion.Resource, promotion.Node)),
+        ];
+    }
+
     /// <summary>Predicts a drain.</summary>
     /// <param name="node">The node.</param>
     /// <param name="anyway">The actions that are planned without the drain.</param>

@@ -98,10 +98,13 @@ public interface IImpactForecast
 
     Forecast Loss(string node);
 
-    /// <summary>
-    /// What the cluster would start or promote on that node if it was not in standby, but plans to start nowhere now.
-    /// </summary>
-    IReadOnlyList<string> OnlyStartsOn(string node);
+    /// <summary>What the scheduler plans now, and what it would plan if that node was not in standby.</summary>
+    /// <param name="node">The drained node.</param>
+    /// <param name="attributes">
+    /// The attributes that it had before its drain. Agents delete them when they stop, for example promotion scores,
+    /// and set them again after their start. Without them, the scheduler would only plan the first step.
+    /// </param>
+    ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes);
 
     /// <summary>How this agent, and what it depends on, is configured in the CIB.</summary>
     ClusterConfig Config();

@@ -349,6 +349,7 @@ public sealed partial class NodeRun
             DrainSince = Now.Uptime,
             IsStandbyPending = !HasNothingToDo(Phase.Standby, run),
             NodeBaseline = [.. view.Nodes.Select(node => node.Name)],
+            AttributeBaseline = NeededNode.FindAttributes(view),
             ResourceBaseline = Baseline.Of(view),
             StorageBaseline = [.. locks.Select(use => use.Key)],
         };

@@ -114,8 +114,8 @@ public sealed partial class NodeRun
             : GoToNext(run);
     }
 
-    // A node that crashed returns in our standby, without resources. Until it has joined the cluster, what it writes
-    // is lost. Then your health_check decides whether it may run resources, unless only this node can run them.
+    // A node that crashed returns in our standby, without resources. Until it has joined the cluster, it must not
+    // write. Then your health_check decides whether it may run resources, unless only this node can run them.
     private StepResult? WaitBeforeReturn(Run run)
     {
         // After anything but a crash, the node returns even if the DC is busy.
@@ -242,91 +242,6 @@ public sealed partial class NodeRun
     // before the slowest stop has ended. Do not wait long for a daemon that fails.
     private bool IsStatePublished(Run run, ClusterView view) => Elapsed(run) > s_publishTimeout
         || view.Local?.State == NodeState.During(run).ToString();
-
-    // Whatever the run is doing, it must end. The kernel is in a known state.
-    private Ending? FindReasonToStop(Run run) => FindReasonToStop(run, out _);
-
-    private Ending? FindReasonToStop(Run run, out Token? token)
-    {
-        token = null;
-        if (ports.Host.IsAbortRequested())
-            return new Ending(Verdict.Aborted, DescribeAbort());
-        token = ports.Tokens.Read();
-        if (token?.IsHeldBy(run.Node, run.Id) != true)
-            return new Ending(Verdict.TakenAway, "the token was taken away from this run");
-        return run.Rehearsal is { } rehearsal && ports.Rehearsals.Read()?.Id != rehearsal.Id
-            ? new Ending(Verdict.Cancelled, "the rehearsal was cancelled")
-            : null;
-    }
-
-    private string DescribeAbort() =>
-        ports.Host.ReadWhoAborted() is { } name ? $"{name} aborted the run" : "the run was aborted";
-
-    // If you end the standby, you want the node back. Do not set it again.
-    private Ending? FindEndOfStandby(Run run, ClusterView view)
-    {
-        // If the journal was lost, it is unknown whether the parked node was drained at all.
-        var mayBeSetLater = run.IsStandbyPending && (run.Verdict == Verdict.JournalLost || Elapsed(run) < s_writeLag);
-        var isInService = run.Drain == DrainMode.Standby && !mayBeSetLater
-            && view.Local is { Online: true, Pending: false, Standby: false };
-        return isInService ? new Ending(Verdict.TakenAway, $"the standby of {run.Node} was ended") : null;
-    }
-
-    // Before the load: if another member is lost, no load may begin, and this node may be the only one left that can
-    // run the services (law 10).
-    private static Ending? FindReasonToReturn(Run run, ClusterView view)
-    {
-        if (!IsDrainedByUs(run, view))
-            return null;
-        if (FindLostNode(run, view) is { } lost)
-            return new Ending(Verdict.Refused, $"{lost} was lost while {run.Node} was in standby");
-        var down = StoppedResources.Find(run.ResourceBaseline, view, run.Policy.Stranded());
-        if (!view.IsDcIdle)
-            down = [.. down.Where(service => HasFailedTwice(run, view, service))];
-        return down.Count == 0
-            ? null
-            : new Ending(Verdict.DrainFailed, $"{string.Join(", ", down)} did not start on another node");
-    }
-
-    // After a failed promotion, Pacemaker restarts the instance and tries again, by default without end. Meanwhile, the
-    // DC is never idle. The second try may succeed, so one failure is not enough. The fail count tells, because crm_mon
-    // shows an instance as failed only until it has stopped.
-    private static bool HasFailedTwice(Run run, ClusterView view, string service) => view.Resources.Any(r =>
-        (r.Bundle ?? r.Id) == service
-        && run.ResourceBaseline.GetValueOrDefault(r.Id) is { Promoted: > 0 } before
-        && r.FailCount >= before.FailCount + 2);
-
-    // You may add a node to the cluster during the drain. While it joins, it looks like one that was lost.
-    private static string? FindLostNode(Run run, ClusterView view) => view.Nodes
-        .FirstOrDefault(node => node.IsLost && node.Name != run.Node && run.NodeBaseline.Contains(node.Name))?.Name;
-
-    // The services that are down, and that only this node could run (law 10). Null if that is unknown, because the
-    // cluster is moving resources. But if it has lost a member, do not wait: fencing that one may take minutes.
-    private IReadOnlyList<string>? FindServicesThatNeedThisNode(Run run, ClusterView view)
-    {
-        var down = StoppedResources.Find(run.ResourceBaseline, view, run.Policy.Stranded());
-        if (!IsDrainedByUs(run, view) || down.Count == 0)
-            return [];
-        if (!view.IsDcIdle && !view.Nodes.Any(node => node.IsLost))
-            return null;
-        var starts = ports.Forecast.OnlyStartsOn(run.Node);
-        bool StartsHere(string service) =>
-            starts.Contains(service) || view.Resources.Any(r => r.Bundle == service && starts.Contains(r.Id));
-        return [.. down.Where(StartsHere)];
-    }
-
-    // For a node that waits for a long time. The DC is only asked if the answer matters, because it logs each question.
-    private ClusterView ReadWhileWaiting(Run run)
-    {
-        var view = ports.Cluster.Read(asksDc: false);
-        var mayBeDrained = run.Phase == Phase.Drain && view.ActiveOn(run.Node).Count == 0;
-        var mayNeedThisNode = StoppedResources.Find(run.ResourceBaseline, view, run.Policy.Stranded()).Count > 0;
-        return mayBeDrained || mayNeedThisNode ? ports.Cluster.Read() : view;
-    }
-
-    private static bool IsDrainedByUs(Run run, ClusterView view) =>
-        run is { Drain: DrainMode.Standby, FoundInStandby: false }
-        && view.Local is { Online: true, Pending: false, Unclean: false };
 
     // What keeps the node from being drained. If it need not be drained: what keeps the cluster busy.
     private List<Issue> CheckDrained(Run run, ClusterView view) =>

@@ -135,6 +135,9 @@ public sealed record Run
     /// <summary>The nodes of the cluster before the drain.</summary>
     public IReadOnlyList<string> NodeBaseline { get; init; } = [];
 
+    /// <summary>The attributes of this node before the drain, without our own.</summary>
+    public IReadOnlyDictionary<string, string> AttributeBaseline { get; init; } = new Dictionary<string, string>();
+
     /// <summary>What was active in the cluster before.</summary>
     public IReadOnlyDictionary<string, ResourceLevel> ResourceBaseline { get; init; } =
         new Dictionary<string, ResourceLevel>();

@@ -1,9 +1,10 @@
 namespace PcmkKpatch.Core.Schedule;
 
 /// <summary>
-/// Where each service runs. A service is a resource or a group that is no clone, or the promoted role of a clone. Its
-/// users notice each stop and each demotion. A live migration interrupts nothing. What is active on several nodes, such
-/// as a database with several primaries, is no service here, because a drain stops only one of its copies.
+/// Where each service runs. A service is a resource or a group that is no clone, an instance of a unique clone, or the
+/// promoted role of a clone. Its users notice each stop and each demotion. A live migration interrupts nothing. What is
+/// active on several nodes, such as a database with several primaries, is no service here, because a drain stops only
+/// one of its copies.
 /// </summary>
 public sealed class ServiceMap
 {
@@ -30,9 +31,9 @@ public sealed class ServiceMap
         var nodes = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var copy in active.Where(copy => !redundant.Contains(copy.Service)))
             nodes[copy.Service!] = copy.Nodes[0];
-        var resources = view.Resources.DistinctBy(resource => resource.Id)
+        var resources = view.Resources.DistinctBy(IdOf)
             .Where(resource => !redundant.Contains(NameOf(resource, isPromoted: true)));
-        return new ServiceMap(resources.ToDictionary(resource => resource.Id), nodes, guests);
+        return new ServiceMap(resources.ToDictionary(IdOf), nodes, guests);
     }
 
     /// <summary>The services that run on that node.</summary>
@@ -50,7 +51,7 @@ public sealed class ServiceMap
     public IReadOnlyList<string> FindInterrupted(Forecast plan)
     {
         var stopped = plan.Moves.Select(move => move.Resource).Concat(plan.Stops.Select(stop => stop.Resource))
-            .Select(resource => Find(resource, isPromoted: false));
+            .Concat(plan.StopsOfClones).Select(resource => Find(resource, isPromoted: false));
         var restarted = plan.OtherMoves.Select(move => FindRestarted(move.Resource));
         var demoted = plan.Demotions.Select(demotion => Find(demotion.Resource, isPromoted: true));
         return [.. stopped.Concat(restarted).Concat(demoted).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
@@ -108,7 +109,11 @@ public sealed class ServiceMap
             .FirstOrDefault(guest.Name);
 
     private string? Find(string resource, bool isPromoted) =>
-        _resources.TryGetValue(resource.Split(':')[0], out var known) ? NameOf(known, isPromoted) : null;
+        _resources.TryGetValue(resource, out var known) || _resources.TryGetValue(resource.Split(':')[0], out known)
+            ? NameOf(known, isPromoted)
+            : null;
+
+    private static string IdOf(ResourceView resource) => resource.UniqueInstance ?? resource.Id;
 
     /// <summary>The service to which a resource belongs; null if users notice nothing when it stops.</summary>
     /// <param name="resource">The resource.</param>
@@ -119,6 +124,8 @@ public sealed class ServiceMap
         var isConnection = resource.Agent.EndsWith(":pacemaker:remote", StringComparison.Ordinal);
         if (resource.IsOurs || resource.IsFenceDevice || isConnection)
             return null;
+        if (resource.UniqueInstance is { } instance)
+            return instance;
         // A clone inside a bundle is not shown as one, but has its roles.
         if (resource.IsClone || resource.Role is "Promoted" or "Unpromoted")
             return isPromoted ? resource.Id : null;

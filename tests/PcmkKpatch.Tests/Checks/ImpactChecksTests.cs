@@ -155,7 +155,28 @@ public sealed class ImpactChecksTests
     }
 
     [Test]
-    public void a_demotion_on_another_node_is_ignored() => Expect([], s_quiet with { Demotions = [new("db", "b")] });
+    public void a_demotion_on_another_node_is_refused_if_no_primary_is_left()
+    {
+        var demoted = s_quiet with { Demotions = [new("db", "b")] };
+        var view = s_view with { Resources = [Views.Resource("db", "b", "Promoted")] };
+
+        Expect([], demoted);
+        Assert.That(CheckDrain(demoted, view, []).Expect("drain.stranded")[0].Why, Does.EndWith(": db (as promoted)"));
+    }
+
+    [Test]
+    public void each_instance_of_a_unique_clone_is_a_service()
+    {
+        ResourceView Door(int number, string on) =>
+            Views.Resource("door", on) with { IsClone = true, UniqueInstance = $"door:{number}" };
+        var view = s_view with { Resources = [Door(0, "a"), Door(1, "b")] };
+        var stopped = s_quiet with { StopsOfClones = ["door:0"] };
+
+        Assert.That(CheckDrain(stopped, view, []).Expect("drain.stranded")[0].Why, Does.EndWith(": door:0"));
+        Assert.That(ServiceMap.Of(view).FindInterrupted(stopped), Is.EqualTo(["door:0"]));
+        CheckDrain(stopped, view, ["door"]).Expect();
+        CheckDrain(s_quiet with { Moves = [new("door:0", "a", "b")] }, view, []).Expect();
+    }
 
     // The scheduler lists the parts of a replica separately: its resource, its container and its connection.
     [Test]

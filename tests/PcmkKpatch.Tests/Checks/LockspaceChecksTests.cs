@@ -307,7 +307,8 @@ public sealed class LockspaceChecksTests
 
         public void WakeDaemon() => throw new AssertionException(nameof(WakeDaemon));
 
-        public IReadOnlyList<string> OnlyStartsOn(string node) => throw new AssertionException("no gate asks for this");
+        public ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>
+            throw new AssertionException("no gate asks for this");
 
         public IReadOnlyList<StorageResource> StorageResources() =>
             Failing == nameof(StorageResources) ? throw Sorry() : Users;

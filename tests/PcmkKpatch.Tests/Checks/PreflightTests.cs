@@ -374,7 +374,8 @@ public sealed class PreflightTests
 
         public IReadOnlyList<CloneOrder> CloneOrders() => Answer(nameof(CloneOrders), Orders);
 
-        public IReadOnlyList<string> OnlyStartsOn(string node) => throw new AssertionException("no gate asks for this");
+        public ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>
+            throw new AssertionException("no gate asks for this");
 
         public IReadOnlyList<StorageResource> StorageResources() =>
             Answer<IReadOnlyList<StorageResource>>(nameof(StorageResources), []);

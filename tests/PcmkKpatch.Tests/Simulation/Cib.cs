@@ -49,6 +49,15 @@ internal sealed record CibConfiguration
     /// <summary>Resources with is-managed=false.</summary>
     public ImmutableHashSet<string> Unmanaged { get; init; } = [];
 
+    /// <summary>Promotable resources with target-role=Unpromoted.</summary>
+    public ImmutableHashSet<string> Unpromoted { get; init; } = [];
+
+    /// <summary>Resources that must not run on a node.</summary>
+    public ImmutableHashSet<(string Id, string Node)> Bans { get; init; } = [];
+
+    /// <summary>Resources that only run while the ticket is granted.</summary>
+    public ImmutableHashSet<string> NeedTicket { get; init; } = [];
+
     /// <summary>Resources that were deleted.</summary>
     public ImmutableHashSet<string> Deleted { get; init; } = [];
 }
@@ -100,6 +109,9 @@ internal sealed class Cib
     /// <summary>Transient standby belongs to the status, which is never on disk.</summary>
     public Dictionary<string, string> Transient { get; private init; } = [];
 
+    /// <summary>The ticket belongs to the status, too. Only an administrator grants it again.</summary>
+    public bool IsTicketGranted { get; set; }
+
     public void SetToken(string? text) => Configuration = _configuration with { Token = text };
 
     public void SetQuarantine(string key, string? text) => Configuration = _configuration with
@@ -145,7 +157,18 @@ internal sealed class Cib
         ParsedRequest = ParsedRequest,
         Epoch = Epoch,
         Transient = new(other.Transient),
+        IsTicketGranted = other.IsTicketGranted,
     };
+
+    /// <summary>
+    /// This copy of a node that joins replaces the CIB of the cluster. The other nodes write their attributes again.
+    /// </summary>
+    public Cib Replacing(Cib other)
+    {
+        var replaced = WithStatusOf(other);
+        replaced.IsTicketGranted = IsTicketGranted;
+        return replaced;
+    }
 
     /// <summary>True if the node is in standby. A transient value takes precedence over a permanent one.</summary>
     public bool InStandby(string node) =>

@@ -103,8 +103,8 @@ internal sealed partial class SimPorts(World world, SimNode node)
     Forecast IImpactForecast.Loss(string name) =>
         Call("Forecast.Loss", () => world.Cluster.Forecast.Without(node, name));
 
-    IReadOnlyList<string> IImpactForecast.OnlyStartsOn(string name) =>
-        Call("Forecast.OnlyStartsOn", () => world.Cluster.Forecast.OnlyStartsOn(node, name));
+    ReturnForecast IImpactForecast.Return(string name, IReadOnlyDictionary<string, string> attributes) =>
+        Call("Forecast.Return", () => world.Cluster.Forecast.Return(node, name, attributes));
 
     IReadOnlyList<StorageResource> IImpactForecast.StorageResources() =>
         Call("Forecast.StorageResources", () => world.Cluster.Forecast.StorageResources(node));

@@ -74,6 +74,28 @@ internal sealed class SimAdmin(World world)
     public void Disable(string resource) =>
         Configure($"disables {resource}", c => c with { Disabled = c.Disabled.Add(resource) });
 
+    public void Enable(string resource) =>
+        Configure($"enables {resource}", c => c with { Disabled = c.Disabled.Remove(resource) });
+
+    /// <summary>pcs resource ban, from all nodes except this one.</summary>
+    public void Pin(string resource, SimNode node) => Configure($"pins {resource} to {node}", c =>
+        c with { Bans = c.Bans.Union(world.Nodes.Where(n => n != node).Select(n => (resource, n.Name))) });
+
+    /// <summary>target-role=Unpromoted.</summary>
+    public void Demote(string resource) =>
+        Configure($"demotes {resource}", c => c with { Unpromoted = c.Unpromoted.Add(resource) });
+
+    public void Promote(string resource) =>
+        Configure($"promotes {resource}", c => c with { Unpromoted = c.Unpromoted.Remove(resource) });
+
+    /// <summary>Grants the ticket, and lets the resource depend on it.</summary>
+    public void RequireTicket(string resource)
+    {
+        foreach (var partition in world.Cluster.Partitions.Where(p => p.QuorumByCib))
+            partition.Cib.IsTicketGranted = true;
+        Configure($"lets {resource} depend on the ticket", c => c with { NeedTicket = c.NeedTicket.Add(resource) });
+    }
+
     public void Unmanage(string resource) =>
         Configure($"unmanages {resource}", c => c with { Unmanaged = c.Unmanaged.Add(resource) });
 

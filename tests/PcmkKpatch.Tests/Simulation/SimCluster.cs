@@ -108,16 +108,15 @@ internal sealed class SimCluster
 
     public bool SwapToken(SimNode node, Token? from, Token? to)
     {
-        var partition = PartitionOf(node, "cibadmin");
+        var partition = BeginWrite(node, "cibadmin");
         _oldCopies.Remove(node);
         if ((node.CibBeforeJoin ?? partition.Cib).Token != from?.Text)
             return false;
         // Nothing is written.
         if (from is null && to is null)
             return true;
-        // A write to a copy that is about to be replaced is lost.
-        if (node.CibBeforeJoin is { } lost)
-            lost.SetToken(to?.Text);
+        if (node.CibBeforeJoin is { } own)
+            own.SetToken(to?.Text);
         else
             OverwriteToken(node, to);
         return true;
@@ -137,6 +136,15 @@ internal sealed class SimCluster
         Write(partition, cib => cib.SetToken(text));
     }
 
+    /// <summary>A tool on this node changes the CIB. Before the node has joined, that is its own copy.</summary>
+    public void WriteOn(SimNode node, Action<Cib> change)
+    {
+        if (node.CibBeforeJoin is { } own)
+            change(own);
+        else
+            Write(node.Partition!, change);
+    }
+
     public void Write(Partition partition, Action<Cib> change)
     {
         // A write goes through corosync's ring. If the ring is broken, it is formed again first.
@@ -150,7 +158,7 @@ internal sealed class SimCluster
     /// </summary>
     public void WriteStandby(SimNode node, string? value)
     {
-        PartitionOf(node, "crm_attribute");
+        BeginWrite(node, "crm_attribute");
         var (boot, run) = (node.BootCount, node.Disk.Journal?.Id);
         void Write()
         {
@@ -171,7 +179,7 @@ internal sealed class SimCluster
             _world.After(due - _world.Now, Write);
     }
 
-    public void BumpCibVersion(SimNode node) => PartitionOf(node, "cibadmin").Cib.HasManyUpdates = true;
+    public void BumpCibVersion(SimNode node) => BeginWrite(node, "cibadmin").Cib.HasManyUpdates = true;
 
     public void AttributesChanged(SimNode node)
     {
@@ -182,7 +190,7 @@ internal sealed class SimCluster
     /// <summary>During its run, the node publishes what it is doing, if that changed.</summary>
     public void PublishState(SimNode node, string state)
     {
-        if (node.Partition is null || node.StateAttribute == state)
+        if (node.Partition is null || node.CibBeforeJoin is not null || node.StateAttribute == state)
             return;
         _world.Laws.StatePublished(node, state);
         node.StateAttribute = state;
@@ -218,23 +226,32 @@ internal sealed class SimCluster
     /// </summary>
     public void UpdateQuarantines(SimNode node)
     {
-        if (node.Partition is not { } partition || node.CibBeforeJoin is not null)
+        if (node.Partition is null || FindWhyNoWrite(node) is not null)
             return;
         foreach (var build in node.Disk.Quarantined.ToList())
         {
             var key = $"{node} {build}";
-            var text = partition.Cib.Configuration.Quarantines.GetValueOrDefault(key);
+            var text = (node.CibBeforeJoin ?? node.Partition.Cib).Configuration.Quarantines.GetValueOrDefault(key);
             if (text is null)
             {
-                var quarantine = new Quarantine(node.Name, node.BootId, build, build, _world.MomentOn(node).Wall);
-                Write(partition, cib => cib.SetQuarantine(key, quarantine.Text));
+                Publish(node, new Quarantine(node.Name, node.BootId, build, build, _world.MomentOn(node).Wall));
             }
             else if (text == Quarantine.Cleared)
             {
+                BeginWrite(node, "cibadmin");
                 node.Disk.Quarantined.Remove(build);
-                Write(partition, cib => cib.SetQuarantine(key, null));
+                WriteOn(node, cib => cib.SetQuarantine(key, null));
             }
         }
+    }
+
+    /// <summary>The program on this node writes a quarantine, unless it is there.</summary>
+    public void Publish(SimNode node, Quarantine quarantine)
+    {
+        var key = $"{quarantine.Node} {quarantine.Build}";
+        var partition = BeginWrite(node, "cibadmin");
+        if (!(node.CibBeforeJoin ?? partition.Cib).Configuration.Quarantines.ContainsKey(key))
+            WriteOn(node, cib => cib.SetQuarantine(key, quarantine.Text));
     }
 
     /// <summary>The node forgets all patches that crashed it, and so does the CIB.</summary>
@@ -286,6 +303,20 @@ internal sealed class SimCluster
         Write(partition, cib => cib.SetPermanent(node.Name, value));
     }
 
+    // As CibWriter does it.
+    private Partition BeginWrite(SimNode node, string tool)
+    {
+        var partition = PartitionOf(node, tool);
+        if (FindWhyNoWrite(node) is { } why)
+            throw new ToolFailedException(tool, null, why);
+        _world.Laws.WritesToCib(node);
+        return partition;
+    }
+
+    private static string? FindWhyNoWrite(SimNode node) => node.WritesBeforeJoin
+        ? null
+        : new Core.Cluster.Membership(node.Name, node.Joined, node.Partition!.QuorumByMembership).FindWhyNoWrite();
+
     private static Partition PartitionOf(SimNode node, string tool) =>
         node.Partition ?? throw new ToolFailedException(tool, 102, "no cluster on this node");
 
@@ -330,6 +361,7 @@ internal sealed class SimCluster
 
     private static Dictionary<string, string> AttributesOf(SimNode node) => new()
     {
+        [SimForecast.Score] = node.Running.ContainsKey("db") ? "10" : "",
         [AttributeNames.State] = node.StateAttribute ?? "",
         [AttributeNames.Kernel] = node.PatchAttribute is null ? "" : node.Kernel.Running,
         [AttributeNames.NextKernel] = node.PatchAttribute is null ? "" : node.Disk.Boot.NextKernel,
@@ -355,6 +387,7 @@ internal sealed class SimCluster
             Pending = isPending,
             ShuttingDown = node.IsStopping && partition.Members.Contains(node),
             Unclean = belief == MemberState.Unclean,
+            LastFenced = node.LastFenced,
             FeatureSet = node.HasOldPacemaker ? "3.13.0" : "3.16.2",
             Attributes = belief == MemberState.Online && !node.HasLostAttributes ? AttributesOf(node) : [],
         };

@@ -36,9 +36,7 @@ internal sealed class SimMembership(World world, SimCluster cluster)
             return;
         var mine = node.CibOnDisk ?? new Cib();
         var partition = cluster.Partitions.FirstOrDefault(p => SameSide(p.Members[0], node)) ?? new Partition(mine);
-        // The highest epoch wins.
-        if (mine.Epoch > partition.Cib.Epoch)
-            partition.Cib = mine.WithStatusOf(partition.Cib);
+        KeepHighestEpoch(partition, mine);
         // The maintenance mode has ended too early. The other nodes may have started the same resources since.
         if (node.Running.Count > 0 && !partition.Cib.Configuration.Maintenance)
             StopResources(node);
@@ -293,6 +291,7 @@ internal sealed class SimMembership(World world, SimCluster cluster)
             }
 
             world.Trace.Note(world.Now, target.Name, "is fenced by", partition.Dc);
+            target.LastFenced = world.MomentOn(partition.Dc ?? target).Wall;
             target.PowerOff("fenced");
             target.BootLater(Timing.Reboot);
             partition.MemberStates[target] = MemberState.Down;
@@ -313,11 +312,19 @@ internal sealed class SimMembership(World world, SimCluster cluster)
             return;
         }
 
+        if (node.CibBeforeJoin is { } own)
+            KeepHighestEpoch(partition, own);
         node.Joined = true;
         node.CibBeforeJoin = null;
         Notice(partition);
         node.Agent.Probe();
     });
+
+    private static void KeepHighestEpoch(Partition partition, Cib ofNode)
+    {
+        if (ofNode.Epoch > partition.Cib.Epoch)
+            partition.Cib = ofNode.Replacing(partition.Cib);
+    }
 
     private static void StopResources(SimNode node)
     {

@@ -115,6 +115,12 @@ internal sealed class SimNode
     /// <summary>It has finished joining.</summary>
     public bool Joined { get; set; }
 
+    /// <summary>When it was last fenced, by the clock of the DC.</summary>
+    public DateTimeOffset? LastFenced { get; set; }
+
+    /// <summary>A planted mistake: the program writes to the CIB without asking whether the node has joined.</summary>
+    public bool WritesBeforeJoin { get; set; }
+
     /// <summary>It saw every node since it booted: wait_for_all, which two_node implies.</summary>
     public bool SawAll { get; set; }
 

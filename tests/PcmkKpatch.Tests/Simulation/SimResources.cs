@@ -241,9 +241,11 @@ internal sealed class SimResources(World world)
                 if (node.Running.TryGetValue(resource.Id, out var role)
                     && !IsPending(role)
                     && !IsNeeded(node, resource)
-                    && !(MayRun(partition, node) && IsWanted(partition, resource))
+                    && !MayStay(partition, node, resource)
                     && !WillNotStop.Contains(resource.Id))
                     return new GraphAction(node, resource, null);
+                if (role == "Promoted" && !MayPromote(partition, resource))
+                    return new GraphAction(node, resource, "Unpromoted");
             }
         }
 
@@ -278,11 +280,11 @@ internal sealed class SimResources(World world)
                 return new GraphAction(node, resource, role);
         }
 
-        if (resource.Kind != ResourceKind.Promotable
+        if (!MayPromote(partition, resource)
             || world.Nodes.Any(n =>
                 partition.StateOf(n) != MemberState.Down && n.Running.GetValueOrDefault(resource.Id) == "Promoted"))
             return null;
-        var best = partition.Members.Find(n => MayStart(partition, n) && n.Running.ContainsKey(resource.Id));
+        var best = partition.Members.Find(n => MayStart(partition, n, resource) && n.Running.ContainsKey(resource.Id));
         return best is null ? null : new GraphAction(best, resource, "Promoted");
     }
 
@@ -305,32 +307,46 @@ internal sealed class SimResources(World world)
     public static bool MayStart(Partition partition, SimNode node) =>
         MayRun(partition, node) && !partition.Cib.InMaintenance(node.Name);
 
-    private static bool MayStart(Partition partition, SimNode node, SimResource resource) =>
-        MayStart(partition, node) && resource.MayRunOn(node) && !partition.Failed.Contains((resource.Id, node));
+    public static bool MayStart(Partition partition, SimNode node, SimResource resource) =>
+        MayStart(partition, node) && IsAllowed(partition, node, resource)
+        && !partition.Failed.Contains((resource.Id, node));
+
+    private static bool MayStay(Partition partition, SimNode node, SimResource resource) =>
+        MayRun(partition, node) && IsWanted(partition, resource) && IsAllowed(partition, node, resource);
+
+    public static bool IsAllowed(Partition partition, SimNode node, SimResource resource) =>
+        resource.MayRunOn(node) && !partition.Cib.Configuration.Bans.Contains((resource.Id, node.Name));
+
+    public static bool MayPromote(Partition partition, SimResource resource) =>
+        resource.Kind == ResourceKind.Promotable && !partition.Cib.Configuration.Unpromoted.Contains(resource.Id);
+
+    /// <summary>The services that the DC starts if it finds a node for them.</summary>
+    public IEnumerable<SimResource> FindWanted(Partition partition) =>
+        Configured.Where(r => r.Id != Agent && r.Fences is null && IsWanted(partition, r) && IsManaged(partition, r));
 
     /// <summary>
     /// The services that no other node runs or can start, and that this node could start if it were not in standby.
     /// </summary>
     public IEnumerable<string> OnlyStartsOn(Partition partition, SimNode node)
     {
-        if (!partition.QuorumByCib
-            || node is not { Joined: true, IsStopping: false }
-            || partition.StateOf(node) != MemberState.Online
-            || partition.Cib.InMaintenance(node.Name))
+        if (!CouldStart(partition, node))
             yield break;
         bool IsUsable(SimNode other) => partition.StateOf(other) == MemberState.Online;
-        foreach (var resource in Configured.Where(r =>
-                r.Id != Agent && r.Fences is null && IsWanted(partition, r) && IsManaged(partition, r)
-            ))
+        foreach (var resource in FindWanted(partition))
         {
-            var isDown = resource.Kind == ResourceKind.Promotable
+            var isDown = MayPromote(partition, resource)
                 ? !world.Nodes.Exists(n => IsUsable(n) && n.Running.GetValueOrDefault(resource.Id) == "Promoted")
                 : !world.Nodes.Exists(n => IsUsable(n) && n.Running.ContainsKey(resource.Id));
-            if (isDown && resource.MayRunOn(node) && !partition.Failed.Contains((resource.Id, node))
+            if (isDown && IsAllowed(partition, node, resource) && !partition.Failed.Contains((resource.Id, node))
                 && !partition.Members.Exists(other => MayStart(partition, other, resource)))
                 yield return resource.Id;
         }
     }
+
+    /// <summary>The node could start resources if it were not in standby.</summary>
+    public static bool CouldStart(Partition partition, SimNode node) =>
+        partition.QuorumByCib && node is { Joined: true, IsStopping: false }
+        && partition.StateOf(node) == MemberState.Online && !partition.Cib.InMaintenance(node.Name);
 
     // The file system must stop first.
     private static bool IsNeeded(SimNode node, SimResource resource) =>
@@ -347,7 +363,8 @@ internal sealed class SimResources(World world)
 
     private static bool IsWanted(Partition partition, SimResource resource) =>
         !partition.Cib.Configuration.Disabled.Contains(resource.Id)
-        && !partition.Cib.Configuration.Deleted.Contains(resource.Id);
+        && !partition.Cib.Configuration.Deleted.Contains(resource.Id)
+        && (partition.Cib.IsTicketGranted || !partition.Cib.Configuration.NeedTicket.Contains(resource.Id));
 
     private static bool IsManaged(Partition partition, SimResource resource) =>
         !partition.Cib.Configuration.Unmanaged.Contains(resource.Id);
@@ -367,6 +384,7 @@ internal sealed class SimResources(World world)
             FailCount = partition.Failed.Count(failed => failed.Id == resource.Id)
                 + (resource.Kind == ResourceKind.Promotable ? _failedPromotions : 0),
             Blocked = false,
+            IsClone = resource.Kind != ResourceKind.Primitive,
             Disabled = partition.Cib.Configuration.Disabled.Contains(resource.Id),
             Agent = resource.Id switch
             {

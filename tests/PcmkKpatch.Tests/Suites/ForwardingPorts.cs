@@ -36,7 +36,8 @@ internal class ForwardingForecast(IImpactForecast inner) : IImpactForecast
 
     public virtual Forecast Loss(string node) => inner.Loss(node);
 
-    public virtual IReadOnlyList<string> OnlyStartsOn(string node) => inner.OnlyStartsOn(node);
+    public virtual ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>
+        inner.Return(node, attributes);
 
     public virtual ClusterConfig Config() => inner.Config();
 

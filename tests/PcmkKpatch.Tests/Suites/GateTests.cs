@@ -379,7 +379,7 @@ public sealed class GateTests
 
         private Forecast Limit(Forecast forecast) => isPublished()
             ? forecast
-            : forecast with { Stops = [new ResourcePlacement("vip", forecast.Node)] };
+            : forecast with { Moves = [], Stops = [new ResourcePlacement("vip", forecast.Node)] };
     }
 
     private sealed class WithResources(ICluster inner, IReadOnlyList<ResourceView> added) : ForwardingCluster(inner)

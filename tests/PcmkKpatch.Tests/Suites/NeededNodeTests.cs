@@ -153,7 +153,7 @@ public sealed partial class NeededNodeTests
         story.A.NextLoad = LoadOutcome.Warn;
         story.When(call => call.Port == "Token.Swap" && story.A.Disk.Journal?.Phase == Phase.Parked, (world, _) =>
         {
-            story.A.FailingTool = ("Forecast.OnlyStartsOn", TimeSpan.MaxValue);
+            story.A.FailingTool = ("Forecast.Return", TimeSpan.MaxValue);
             BreaksDown(story.B);
             world.RunDuringCall(TimeSpan.FromMinutes(1));
             return Fault.CrashAfter;
@@ -175,7 +175,7 @@ public sealed partial class NeededNodeTests
         var notices = story.A.Worker.Notices.Count;
 
         var failures = 0;
-        story.When(call => call.Port == "Forecast.OnlyStartsOn", (_, _) =>
+        story.When(call => call.Port == "Forecast.Return", (_, _) =>
         {
             failures++;
             return Fault.FailBefore;
@@ -286,13 +286,13 @@ public sealed partial class NeededNodeTests
         story.UntilPhase(story.A, Phase.Drain);
         story.A.PowerOff("power cut");
         story.A.HealthCheckFailure = "the storage is missing";
-        story.A.FailingTool = ("Forecast.OnlyStartsOn", TimeSpan.MaxValue);
+        story.A.FailingTool = ("Forecast.Return", TimeSpan.MaxValue);
         story.UntilReported(story.A, "the storage is missing");
         story.World.Cluster.Resources.WillNotStart.Add(("vip", null));
         story.B.Partition!.Failed.Add(("vip", story.A));
         story.B.Running.Remove("vip");
         story.World.Cluster.Write(story.B.Partition, _ => { });
-        story.UntilReported(story.A, "Forecast.OnlyStartsOn");
+        story.UntilReported(story.A, "Forecast.Return");
 
         story.World.RunUntil(() => story.A.Disk.Journal?.Phase == Phase.Parked, TimeSpan.FromHours(1));
 

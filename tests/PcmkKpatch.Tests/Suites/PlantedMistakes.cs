@@ -23,7 +23,8 @@ internal static class PlantedMistakes
     /// <summary>Does not check whether only this node could run a service.</summary>
     public sealed class NeverReturnsEarly(IImpactForecast inner) : ForwardingForecast(inner)
     {
-        public override IReadOnlyList<string> OnlyStartsOn(string node) => [];
+        public override ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>
+            new([], []);
     }
 
     /// <summary>Does not check whether the services started on another node.</summary>

@@ -351,7 +351,7 @@ public sealed class RehearsalTests
         private Forecast Predict(string node)
         {
             var forecast = base.Drain(node);
-            return isStranded() ? forecast with { Stops = [new ResourcePlacement("vip", node)] } : forecast;
+            return isStranded() ? forecast with { Moves = [], Stops = [new ResourcePlacement("vip", node)] } : forecast;
         }
     }
 }

@@ -12,7 +12,7 @@ public sealed class ReturnToServiceTests
     [Test]
     public void attributes_that_the_cluster_has_lost_are_restored([Values] bool doesDaemonHang)
     {
-        var story = new Story();
+        var story = new Story(Timing.Policy with { ConfirmTimeout = Parameters.Defaults.ConfirmTimeout });
         story.AtPhase(story.A, Phase.Confirm, world =>
         {
             world.Cluster.LoseAttributes(story.A);

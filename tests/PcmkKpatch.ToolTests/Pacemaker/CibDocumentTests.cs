@@ -143,7 +143,7 @@ internal sealed class CibDocumentTests
     [Test]
     public void a_state_that_becomes_too_long_is_a_failure()
     {
-        var cib = Of(Odd.Replace("id=\"2\"", $"id=\"{new string('x', 2000)}\""));
+        var cib = Of(Odd.Replace("id=\"2\"", $"id=\"{new string('x', 8000)}\""));
         using var copy = new CibCopy(cib, Path);
         Assert.That(
             () => copy.SetStandby("n2"), Throws.TypeOf<ToolFailedException>().With.Message.Contains("is too long"));

@@ -136,32 +136,6 @@ internal sealed partial class CrmSimulateTests
         Assert.That(Words(forecast with { Pending = [] }), Is.Empty);
     });
 
-    [Test]
-    public void resources_that_only_the_drained_node_can_run_are_listed() => Here(() =>
-    {
-        new PacemakerCluster(() => "n1").SetStandby();
-        LetTimePass();
-        // An instance of the clone would start there.
-        Assert.That(Ask(now => now.OnlyStartsOn("n1")), Is.EquivalentTo((string[])["lock", "db", "pinned"]));
-        Assert.That(Ask(now => now.OnlyStartsOn("n2")), Is.Empty);
-
-        LetTimePass("--node-down", "n2", "--node-down", "n3");
-        Assert.That(
-            Ask(now => now.OnlyStartsOn("n1")),
-            Is.SupersetOf((string[])["pinned", "web", "disk", "address", "vm", "db"]));
-    });
-
-    // A run asks this repeatedly while your health_check runs.
-    [Test]
-    public void a_node_that_is_needed_later_is_found_by_the_same_forecast() => Here(() =>
-    {
-        using var forecast = new PacemakerForecast();
-        Assert.That(forecast.OnlyStartsOn("n1"), Is.Empty);
-        new PacemakerCluster(() => "n1").SetStandby();
-        LetTimePass();
-        Assert.That(forecast.OnlyStartsOn("n1"), Does.Contain("pinned"));
-    });
-
     // Executes what the scheduler plans.
     private void LetTimePass(params string[] events) =>
         Assert.That(

@@ -95,6 +95,11 @@ internal abstract class Law(World world)
     {
     }
 
+    /// <summary>The program on this node changes the CIB.</summary>
+    public virtual void WritesToCib(SimNode node)
+    {
+    }
+
     /// <summary>The program reads the standby of its node.</summary>
     public virtual void ReadingStandby(SimNode node)
     {

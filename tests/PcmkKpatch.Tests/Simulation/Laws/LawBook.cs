@@ -13,6 +13,7 @@ internal sealed class LawBook(World world)
         new DrainedBeforeLoad(world),
         new CompleteCluster(world),
         new AdministratorsStandby(world),
+        new OnlyMembersWrite(world),
         new NoSecondLoad(world),
         new FailureHalts(world),
         new UnhealthyNodeStaysDrained(world),
@@ -65,6 +66,8 @@ internal sealed class LawBook(World world)
 
     public void TransientChanges(SimNode node, Partition partition, string? to, Writer by) =>
         Each(law => law.TransientChanges(node, partition, to, by));
+
+    public void WritesToCib(SimNode node) => Each(law => law.WritesToCib(node));
 
     public void ReadingStandby(SimNode node) => Each(law => law.ReadingStandby(node));
 
