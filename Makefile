@@ -102,7 +102,7 @@ out/ocf_pcmk_kpatch.7: $(PRODUCT) rpm/metadata-to-man rpm/pcmk-kpatch.spec
 
 install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this machine)
 	install -d $(DESTDIR)$(libexecdir)/pcmk-kpatch $(DESTDIR)$(sbindir) $(DESTDIR)$(ocfdir)/pcmk $(DESTDIR)$(unitdir)/kpatch.service.d \
-	    $(DESTDIR)$(presetdir) $(DESTDIR)$(tmpfilesdir) $(DESTDIR)$(mandir)/man8 $(DESTDIR)$(mandir)/man7 $(DESTDIR)$(bashcompdir) $(DESTDIR)$(licensedir) \
+	    $(DESTDIR)$(unitdir)/multi-user.target.wants $(DESTDIR)$(presetdir) $(DESTDIR)$(tmpfilesdir) $(DESTDIR)$(mandir)/man8 $(DESTDIR)$(mandir)/man7 $(DESTDIR)$(bashcompdir) $(DESTDIR)$(licensedir) \
 	    $(DESTDIR)$(sysconfdir)/pcmk-kpatch $(DESTDIR)$(catalogdir) $(DESTDIR)$(sosdir) $(DESTDIR)$(sharedir)/prometheus $(DESTDIR)$(sharedir)/grafana \
 	    $(DESTDIR)$(sharedir)/docs/dev
 	@# In one step for each file: if the cluster called an agent that is half written, a stop could fail, and the node would be fenced.
@@ -112,6 +112,8 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 	ln -sfr $(DESTDIR)$(libexecdir)/pcmk-kpatch/pcmk-kpatch-agent $(DESTDIR)$(ocfdir)/pcmk/kpatch
 	$(FILL) rpm/before-removal.in | install -m 755 /dev/stdin $(DESTDIR)$(libexecdir)/pcmk-kpatch/before-removal
 	$(FILL) rpm/pcmk-kpatch-run.service.in | install -m 644 /dev/stdin $(DESTDIR)$(unitdir)/pcmk-kpatch-run.service
+	$(FILL) rpm/pcmk-kpatch-restore.service.in | install -m 644 /dev/stdin $(DESTDIR)$(unitdir)/pcmk-kpatch-restore.service
+	ln -sf ../pcmk-kpatch-restore.service $(DESTDIR)$(unitdir)/multi-user.target.wants/
 	$(FILL) rpm/pcmk-kpatch-metrics.service.in | install -m 644 /dev/stdin $(DESTDIR)$(unitdir)/pcmk-kpatch-metrics.service
 	install -m 644 rpm/pcmk-kpatch-metrics.timer $(DESTDIR)$(unitdir)/
 	install -m 644 rpm/prometheus/pcmk-kpatch.rules.yml $(DESTDIR)$(sharedir)/prometheus/
@@ -134,12 +136,14 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 uninstall: ## remove what install wrote into DESTDIR; files that a run wrote stay
 	@if $(LIVE) && [ -x $(libexecdir)/pcmk-kpatch/before-removal ]; then $(libexecdir)/pcmk-kpatch/before-removal; fi
 	rm -f $(DESTDIR)$(sbindir)/pcmk-kpatch $(DESTDIR)$(ocfdir)/pcmk/kpatch $(DESTDIR)$(unitdir)/pcmk-kpatch-run.service \
+	    $(DESTDIR)$(unitdir)/pcmk-kpatch-restore.service $(DESTDIR)$(unitdir)/multi-user.target.wants/pcmk-kpatch-restore.service \
 	    $(DESTDIR)$(unitdir)/pcmk-kpatch-metrics.service $(DESTDIR)$(unitdir)/pcmk-kpatch-metrics.timer \
 	    $(DESTDIR)$(unitdir)/kpatch.service.d/pcmk-kpatch.conf $(DESTDIR)$(presetdir)/85-pcmk-kpatch.preset $(DESTDIR)$(tmpfilesdir)/pcmk-kpatch.conf \
 	    $(DESTDIR)$(mandir)/man8/pcmk-kpatch.8 $(DESTDIR)$(mandir)/man7/ocf_pcmk_kpatch.7 $(DESTDIR)$(bashcompdir)/pcmk-kpatch \
 	    $(DESTDIR)$(catalogdir)/pcmk-kpatch.catalog $(DESTDIR)$(sosdir)/pcmk-kpatch
 	rm -rf $(DESTDIR)$(libexecdir)/pcmk-kpatch $(DESTDIR)$(licensedir) $(DESTDIR)$(sharedir)
-	for folder in $(DESTDIR)$(ocfdir)/pcmk $(DESTDIR)$(unitdir)/kpatch.service.d $(DESTDIR)$(sysconfdir)/pcmk-kpatch $(DESTDIR)$(sosdir) $(dir $(DESTDIR)$(sosdir)); do \
+	for folder in $(DESTDIR)$(ocfdir)/pcmk $(DESTDIR)$(unitdir)/kpatch.service.d $(DESTDIR)$(unitdir)/multi-user.target.wants \
+	    $(DESTDIR)$(sysconfdir)/pcmk-kpatch $(DESTDIR)$(sosdir) $(dir $(DESTDIR)$(sosdir)); do \
 	    [ ! -d $$folder ] || rmdir --ignore-fail-on-non-empty $$folder; done
 	@if $(LIVE); then systemctl daemon-reload && journalctl --update-catalog; fi
 

@@ -169,6 +169,9 @@ fi
 %dir %{ocfdir}/pcmk
 %{ocfdir}/pcmk/kpatch
 %{_unitdir}/pcmk-kpatch-run.service
+%{_unitdir}/pcmk-kpatch-restore.service
+%dir %{_unitdir}/multi-user.target.wants
+%{_unitdir}/multi-user.target.wants/pcmk-kpatch-restore.service
 %{_unitdir}/pcmk-kpatch-metrics.service
 %{_unitdir}/pcmk-kpatch-metrics.timer
 %dir %{_unitdir}/kpatch.service.d
@@ -200,6 +203,10 @@ fi
 %{debugdir}
 
 %changelog
+* Mon Jan 04 2027 The pcmk-kpatch authors - 0.2.0-1
+- A patch is tried under load before a second node gets it. After a failed run,
+  a node boots with the patch that it had before.
+
 * Sun Nov 22 2026 The pcmk-kpatch authors - 0.1.0-1
 - First release: agent, worker, command line, one node at a time, token, standby,
   probation and quarantine.

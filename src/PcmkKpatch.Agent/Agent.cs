@@ -220,9 +220,12 @@ internal sealed class Agent(ILogger log)
             return status.ActionRequired is null ? ExitCode.Success : RequireAction();
         StartSelfCheckIfDue(cib.Token);
         // The worker reports that only while it waits for the token. It may wait for you instead, or hang.
-        var overdue = FindOverdueRun(cib.Token, policy);
+        var other = new OtherRun(cib.Token);
+        var overdue = other.FindOverdue(policy);
         if (overdue is not null && ActionRequiredFile.Read()?.StartsWith(overdue.Why, StringComparison.Ordinal) != true)
             Report(overdue, policy);
+        if (overdue is null && other.FindDown() is { } down)
+            Report(down, policy);
         // A worker that hangs cannot report it. Its node may be in standby, and all other nodes wait for it.
         if (workerRuns && Heartbeat.FindStuckWorker() is { } stuck)
         {
@@ -264,15 +267,6 @@ internal sealed class Agent(ILogger log)
         return ExitCode.NotRunning;
     }
 
-    // A node that crashed during its run, or does not return from its reboot, cannot report it.
-    private static Notice? FindOverdueRun(Token? token, Policy policy) =>
-        token is not null && token.Node != OcfEnvironment.Node && policy.IsOverdue(token, DateTimeOffset.UtcNow)
-            ? new Notice(Event.ActionRequired, token.Node, TokenChecks.DescribeOverdue(token).ToString())
-            {
-                RememberedAs = "overdue-run",
-            }
-            : null;
-
     private bool IsWorkerNeeded(
         Policy policy, PatchStatus status, CibOnDisk.RolloutState cib, IReadOnlyList<Run>? rehearsals)
     {
@@ -286,6 +280,7 @@ internal sealed class Agent(ILogger log)
             // This node holds the token but has no run. That happens if an old CIB was pushed from a file. All other
             // nodes would wait for this one, so the worker gives the token back.
             || cib.Token?.IsHeldOn(node) == true
+            || new OtherRun(cib.Token).IsAsking(policy, status.Kernel)
             || (rehearsals is not null
                 && RehearsalNotes.IsWanted(cib.Rehearsal!, node, rehearsals, DateTimeOffset.UtcNow));
     }
@@ -338,7 +333,7 @@ internal sealed class Agent(ILogger log)
             log.NotNotified(notice.Node, failure.Why);
     }
 
-    // The worker then deletes its file.
+    // The worker then deletes its file, unless the patch still waits for its trial under load.
     private bool IsProbationOver() => _probation.Read() is { } probation && !(probation.EndsAt > ThisHost.Now().Uptime);
 
     private static ExitCode Stop()

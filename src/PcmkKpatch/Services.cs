@@ -63,7 +63,9 @@ internal sealed class Services
         Journal: JournalFile.OfThisNode,
         Host: Host,
         Rehearsals: new CibRehearsals(),
-        Lockspaces: new Lockspaces());
+        Lockspaces: new Lockspaces(),
+        Trials: new Trials(),
+        Copies: new PatchCopies());
 
     private static TimeSpan Uptime() => ThisHost.Now().Uptime;
 }

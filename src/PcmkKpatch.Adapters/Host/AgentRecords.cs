@@ -100,7 +100,7 @@ internal static class AgentRecords
     private static void CheckFormat(JsonElement record, int known)
     {
         var format = Member(record, "format", JsonValueKind.Number);
-        if (!format.TryGetInt32(out var number) || number != known)
+        if (!format.TryGetInt32(out var number) || number < 1 || number > known)
             throw new JsonException($"a newer pcmk-kpatch wrote it (format {format}): upgrade this node");
     }
 

@@ -238,6 +238,8 @@ internal sealed class JournalFile(string folder) : IJournal
 [JsonSerializable(typeof(IReadOnlyList<Run>))]
 [JsonSerializable(typeof(PatchProbation))]
 [JsonSerializable(typeof(PackageAnswer))]
+[JsonSerializable(typeof(TrialNotes))]
+[JsonSerializable(typeof(Fallback))]
 internal sealed partial class Records : JsonSerializerContext
 {
     // An unknown member from a newer version may decide how a run continues, or whether a patch may be loaded. So it is
@@ -279,11 +281,13 @@ internal sealed partial class Records : JsonSerializerContext
     {
         // Check the format first. A newer one also has new members, and an error about them would not say what to do.
         var member = (node as JsonObject)?["format"] as JsonValue;
-        if (member is not null && member.TryGetValue<int>(out var format) && format != Core.Runs.Run.KnownFormat)
+        const int Known = Core.Runs.Run.KnownFormat;
+        if (member is not null && member.TryGetValue<int>(out var format) && format is < 1 or > Known)
             throw new JsonException($"a newer pcmk-kpatch wrote it (format {format}): upgrade this node");
         if (node is not JsonObject run || run["id"] is null || run["policy"] is null)
             throw new JsonException("it is not a run");
         AddMissing(run, Example);
+        run["format"] = Known;
         return run.Deserialize((JsonTypeInfo<Run>)Strict.GetTypeInfo(typeof(Run)))!;
     }
 
@@ -316,6 +320,7 @@ internal sealed partial class Records : JsonSerializerContext
             NewKernel = new KernelChange("", "") { Patch = patch },
             Rehearsal = new RehearsalNotes { Id = "" },
             DrainRecord = new DrainRecord(),
+            Trial = new Trial("", new TrialSubject("", null), [], IsDrained: false),
             HealthBaseline = new HealthBaseline
             {
                 Taint = 0,

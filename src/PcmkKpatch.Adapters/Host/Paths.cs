@@ -27,6 +27,12 @@ internal static class Paths
     /// <summary>The patches that crashed this node, one file each.</summary>
     public const string Quarantine = State + "/quarantine";
 
+    /// <summary>Copies of the patch that the last run loaded, and of those that were in force before it.</summary>
+    public const string Patches = State + "/patches";
+
+    /// <summary>The patches that this node had before its last run. If that fails, they return at boot.</summary>
+    public const string Fallback = State + "/fallback";
+
     /// <summary>Since when this node has its kernel, patches, cluster software and packages.</summary>
     public const string FirstSeen = State + "/first-seen";
 
@@ -64,6 +70,9 @@ internal static class Paths
 
     /// <summary>What this node found out about itself, to be published.</summary>
     public const string Facts = Runtime + "/facts";
+
+    /// <summary>What this node has found while it watched itself in a trial under load.</summary>
+    public const string Trial = Runtime + "/trial";
 
     /// <summary>Temporary folders. The process id follows.</summary>
     public const string Scratch = Runtime + "/scratch-";

@@ -14,14 +14,18 @@ internal sealed class ProbationStore : IProbationStore
 
     public void Start(PatchProbation probation) => Files.WriteDurably(Paths.Probation, ToJson(probation));
 
-    public void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime)
+    public void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime, bool awaitsTrial)
     {
         // In this order, because "end-probation" leaves the probation of a run that is not over.
-        SystemdRun.EndProbationAfter(duration);
+        SystemdRun.EndProbationAfter(awaitsTrial ? null : duration);
         Start(probation with { EndsAt = uptime + duration });
     }
 
-    public void Clear() => Files.Delete(Paths.Probation);
+    public void Clear()
+    {
+        Files.Delete(Paths.Probation);
+        SystemdRun.CancelEndOfProbation();
+    }
 
     public void Quarantine(PatchProbation probation)
     {

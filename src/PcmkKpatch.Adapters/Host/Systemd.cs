@@ -137,7 +137,8 @@ internal static class SystemdRun
     /// Ends the probation of a patch after a time, or at an orderly shutdown: in both cases systemd runs ExecStopPost
     /// after the sleep. A node that crashes does not.
     /// </summary>
-    public static void EndProbationAfter(TimeSpan time)
+    /// <param name="time">Null if only a shutdown ends it.</param>
+    public static void EndProbationAfter(TimeSpan? time)
     {
         // The timer of an earlier patch would end this probation too soon. It is fine if there is none.
         _ = Tool.TryRun("systemctl", ["stop", ProbationUnit], s_deadline);
@@ -146,9 +147,13 @@ internal static class SystemdRun
             $"--unit={ProbationUnit}", "--description=Probation of a live patch",
             $"--property=ExecStopPost={Environment.ProcessPath} end-probation",
             Tool.Find("sleep") ?? throw new ToolFailedException("sleep", null, "not installed on this node"),
-            time.TotalSeconds.ToString("0"),
+            time?.TotalSeconds.ToString("0") ?? "infinity",
         ]);
     }
+
+    /// <summary>The probation has ended in another way. Does not throw, because the unit only sleeps.</summary>
+    public static void CancelEndOfProbation() =>
+        _ = FactReader.Try(() => Tool.TryRun("systemctl", ["stop", "--no-block", ProbationUnit], s_deadline));
 
     /// <summary>
     /// Starts the administrator's notify program, in the environment of our tools and with these variables.

@@ -14,6 +14,9 @@ internal sealed class BootFolder : IBootStore
     private const string Quarantined = ".quarantined";
     private const string WithoutPackage = ".local";
 
+    // A patch that is older than another one, but was not replaced in the kernel. It is never deleted (law 13).
+    private const string Superseded = ".superseded";
+
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(60);
 
     public BootView Read(PatchModule module)
@@ -75,6 +78,8 @@ internal sealed class BootFolder : IBootStore
 
     public string? Remove(string path) => Attempt.Run(() => Files.Delete(path));
 
+    public string? SetAside(string path) => Attempt.Run(() => Files.Rename(path, path + Superseded));
+
     public string? RemoveBuilds(IReadOnlyCollection<string> builds) => Attempt.Run(() =>
     {
         foreach (var file in FindBuilds(builds))
@@ -92,10 +97,10 @@ internal sealed class BootFolder : IBootStore
             var isLocal = name.EndsWith(WithoutPackage, StringComparison.Ordinal);
             var original = isLocal ? name[..^WithoutPackage.Length] : name;
             // If you have removed the package since, you do not want the patch any more.
-            if (IsReplaced(original) || !(isLocal || IsPackaged(original, file)))
+            if (!(isLocal || IsPackaged(original, file)))
                 Files.Delete(file);
             else
-                Files.Rename(file, original);
+                Files.Rename(file, IsReplaced(original) ? original + Superseded : original);
         }
     });
 

@@ -55,10 +55,10 @@ internal static class NodeAttributes
     /// attrd_updater did not answer. If no node has published a value, it exits with an error code but without output,
     /// and the result is empty.
     /// </exception>
-    public static IReadOnlyDictionary<string, string> Read(string name)
+    public static IReadOnlyDictionary<string, string> Read(string name, TimeSpan? deadline = null)
     {
         string[] arguments = ["--query", "--all", "--name", name];
-        return Parse(Tool.TryRun("attrd_updater", arguments, s_deadline).Output);
+        return Parse(Tool.TryRun("attrd_updater", arguments, deadline ?? s_deadline).Output);
     }
 
     /// <summary>Parses lines such as: name="kpatch-state" host="node1" value="idle". Skips other lines.</summary>

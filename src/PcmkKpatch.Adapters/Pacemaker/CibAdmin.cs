@@ -82,10 +82,10 @@ internal static class CibAdmin
         QueryPath(path + "]") is [.., var found] ? found.Required(Name, "value") : null;
 
     /// <summary>Something is at that path. This needs no XML reader, so the agent can ask it.</summary>
-    public static bool Has(string path)
+    public static bool Has(string path, TimeSpan? deadline = null)
     {
         string[] arguments = ["--query", "--no-children", "--xpath", path];
-        var answer = Tool.TryRun(Name, arguments);
+        var answer = Tool.TryRun(Name, arguments, deadline);
         return answer.ExitCode switch
         {
             0 => true,

@@ -41,6 +41,15 @@ internal static class CibOnDisk
     /// <summary>The value of the nvpair with that id. Null if it is missing or unreadable.</summary>
     public static string? ReadValue(string id) => FactReader.Try(() => ValueIn(ReadStart(), id)).OrNull();
 
+    /// <summary>The values of all nvpairs whose ids begin like that. Empty if the file is unreadable.</summary>
+    public static IReadOnlyList<string> ReadValues(string prefix) => FactReader.Try(() =>
+    {
+        var (values, tag) = (new List<string>(), Encoding.UTF8.GetBytes($"<nvpair id=\"{prefix}"));
+        for (var rest = ReadStart(); rest.IndexOf(tag) is >= 0 and var at; rest = rest[(at + 1)..])
+            values.Add(ReadAttribute(rest[at..], "value") ?? "");
+        return values;
+    }).OrNull() ?? [];
+
     /// <summary>
     /// True if Pacemaker has stopped writing the file. After one failed write, for example to a full disk, it does not
     /// write again before it is restarted: see cib_diskwrite_complete() in daemons/based/based_io.c.

@@ -72,6 +72,14 @@ internal sealed class CibHolds : IHoldStore
         return new HoldsView([.. ours.Holds.Select(stored => stored.Hold)], ours.Quarantines);
     }
 
+    public IReadOnlyCollection<string> ReadLastKnownQuarantines() =>
+    [
+        .. CibOnDisk.ReadValues(CibAdmin.QuarantinePrefix).Select(text => Core.Schedule.Quarantine.Parse(text)?.Build)
+            .OfType<string>(),
+    ];
+
+    public void Quarantine(Quarantine quarantine) => CibQuarantines.Publish(quarantine);
+
     /// <summary>Reads all holds, also expired ones, with their place in the CIB.</summary>
     public static IReadOnlyList<StoredHold> ReadStored() => CibAdmin.QueryOurs().Holds;
 

@@ -19,6 +19,33 @@ internal static class OperationHistory
     /// <param name="since">When the drain or the return began. Earlier operations do not count.</param>
     public static IReadOnlyList<Downtime> ReadDowntimes(TextReader cib, DateTimeOffset since)
     {
+        var operations = ReadAll(cib);
+        var second = DateTimeOffset.FromUnixTimeSeconds(since.ToUnixTimeSeconds());
+        return
+        [
+            .. operations.Where(operation => operation.Began >= second).GroupBy(operation => operation.Resource)
+                .Select(ofResource => FindDowntime(ofResource, second)).OfType<Downtime>()
+                .OrderBy(downtime => downtime.Resource, StringComparer.Ordinal),
+        ];
+    }
+
+    /// <summary>
+    /// The resources that were stopped or demoted, and not started or promoted anywhere since: where, and when.
+    /// </summary>
+    public static IReadOnlyList<(string Resource, string Node, DateTimeOffset At)> ReadLastStops(TextReader cib)
+    {
+        var all = ReadAll(cib);
+        var starts = all.Where(operation => operation.Name is Start or Promote).ToLookup(start => start.Resource);
+        return
+        [
+            .. all.Where(operation => operation.Name is Stop or Demote)
+                .Where(stop => starts[stop.Resource].All(start => start.Began < stop.Began))
+                .Select(stop => (stop.Resource, stop.Node, stop.Began)),
+        ];
+    }
+
+    private static List<Operation> ReadAll(TextReader cib)
+    {
         var operations = new List<Operation>();
         var (node, resource) = ("", "");
         XmlText.ForEachElement(CibAdmin.Name, cib, (element, _) =>
@@ -30,13 +57,7 @@ internal static class OperationHistory
             else if (element.Name == "lrm_rsc_op" && Read(element, resource, node) is { } operation)
                 operations.Add(operation);
         });
-        var second = DateTimeOffset.FromUnixTimeSeconds(since.ToUnixTimeSeconds());
-        return
-        [
-            .. operations.Where(operation => operation.Began >= second).GroupBy(operation => operation.Resource)
-                .Select(ofResource => FindDowntime(ofResource, second)).OfType<Downtime>()
-                .OrderBy(downtime => downtime.Resource, StringComparer.Ordinal),
-        ];
+        return operations;
     }
 
     private static Downtime? FindDowntime(IGrouping<string, Operation> operations, DateTimeOffset since)

@@ -6,7 +6,11 @@ namespace PcmkKpatch.Pacemaker;
 /// <summary>The run of one node in a simulated rollout.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Interrupted">A service for each time that it stops or is demoted.</param>
-internal sealed record SimulatedRun(string Node, IReadOnlyList<string> Interrupted);
+/// <param name="Before">Where the services run before the drain.</param>
+/// <param name="Arrivals">The services that the drain moves, and their new nodes.</param>
+internal sealed record SimulatedRun(
+    string Node, IReadOnlyList<string> Interrupted, ServiceMap Before,
+    IReadOnlyList<(string Service, string Node)> Arrivals);
 
 /// <summary>
 /// Plays a whole rollout with crm_simulate: one node after the other is drained and returns to service. It knows no
@@ -48,20 +52,27 @@ internal sealed class RolloutSimulation : IDisposable
             // From now on, each run that ends chooses the next node.
             token = null;
             drainEach = DrainEach;
-            var interrupted = new List<string>();
-            foreach (var plan in Apply(copy => copy.SetStandby(node), node)
-                .Concat(Apply(copy => copy.ClearStandby(node), node)))
+            var (before, interrupted, arrivals) = (_services, new List<string>(), new List<(string, string)>());
+            foreach (var plan in Apply(copy => copy.SetStandby(node), node))
             {
-                interrupted.AddRange(_services.FindInterrupted(plan));
-                _services = _services.After(plan);
+                arrivals.AddRange(_services.FindArrivals(plan));
+                Note(plan, interrupted);
             }
 
+            foreach (var plan in Apply(copy => copy.ClearStandby(node), node))
+                Note(plan, interrupted);
             left.Remove(node);
-            yield return new SimulatedRun(node, interrupted);
+            yield return new SimulatedRun(node, interrupted, before, [.. arrivals.Distinct()]);
         }
     }
 
     public void Dispose() => _scratch.Dispose();
+
+    private void Note(Forecast plan, List<string> interrupted)
+    {
+        interrupted.AddRange(_services.FindInterrupted(plan));
+        _services = _services.After(plan);
+    }
 
     private IEnumerable<Forecast> DrainEach(IEnumerable<string> nodes)
     {

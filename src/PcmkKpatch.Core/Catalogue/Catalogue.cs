@@ -124,6 +124,13 @@ public static partial class Catalogue
         "see why: pcmk-kpatch status")
     { ActionRequired = true };
 
+    public static readonly IssueKind TokenDown = new(
+        "token.down",
+        "{node} is down during its run, and has had the token since {since}",
+        "switch it on, and start its cluster. It then finishes its own run. If it will never come back: "
+            + "pcmk-kpatch release")
+    { ActionRequired = true };
+
     public static readonly IssueKind TokenReboot = new(
         "token.reboot",
         "{node} has not returned from its reboot since {since}",

@@ -13,6 +13,10 @@ public static class ParameterChecks
     private static readonly string[] s_ofAnyAgent =
         ["trace_ra", "trace_file", "trace_dir", "OCF_CHECK_LEVEL", "crm_feature_set"];
 
+    // The first release had these. They have no effect any more, but a cluster that sets them must keep working.
+    private static readonly string[] s_former =
+        ["fence_quiet", "max_failures", "max_skew", "quarantine_scope", "write_probe"];
+
     // "Resource Options" and "Clone Options" in Pacemaker Explained. "notify" is also one of our parameters.
     private static readonly string[] s_metaAttributes =
     [
@@ -33,6 +37,10 @@ public static class ParameterChecks
             {
                 var move = $"pcs resource meta {agent.Whole} {name}={Quote(value)} && {remove}";
                 yield return Catalogue.AgentMetaMisplaced.With(name, agent.Id, move);
+            }
+            else if (s_former.Contains(name))
+            {
+                yield return Catalogue.AgentParameterFormer.With(name, remove);
             }
             else if (Parameters.Parse(asked => asked == name ? value : null, out var errors) is null)
             {
@@ -80,7 +88,7 @@ public static class ParameterChecks
     }
 
     private static bool IsKnown(string name) => Parameters.All.Any(parameter => parameter.Name == name)
-        || s_ofAnyAgent.Contains(name) || s_metaAttributes.Contains(name)
+        || s_ofAnyAgent.Contains(name) || s_metaAttributes.Contains(name) || s_former.Contains(name)
         || name.StartsWith("CRM_meta_", StringComparison.Ordinal);
 
     // Letter case, and - for _, do not count as edits. "maintenance_window" is nearest to the word that it contains.

@@ -146,6 +146,9 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     /// <summary>The run is a rehearsal.</summary>
     public bool IsRehearsal { get; init; }
 
+    /// <summary>The run has waited for its trial under load already.</summary>
+    public bool HasHadTrial { get; init; }
+
     /// <summary>How the node would be drained. A reboot always drains it.</summary>
     public DrainMode Drain
     {
@@ -205,8 +208,20 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
         ? []
         : ScheduleChecks.CheckTimetable(
             Policy.Timetable(),
-            Run.Estimate(Policy, Ports.Journal.ReadLast(), withReboot: NewKernel is not null),
+            Run.Estimate(Policy, Ports.Journal.ReadLast(), withReboot: NewKernel is not null) + EstimateTrial(),
             Now);
+
+    // The wait for a trial under load must fit into the window, too.
+    private TimeSpan EstimateTrial()
+    {
+        var isLimited = Policy.Window.Length > 0 || Policy.Blackout.Length > 0;
+        if (!isLimited || HasHadTrial || !Policy.HasTrials(withReboot: NewKernel is not null)
+            || TrialSubject.Of(NewKernel, Patch) is not { } wanted || Ports.Host.IsDebugStart)
+            return TimeSpan.Zero;
+        var planner = new TrialPlanner(Cluster, Ports.Trials.ReadHistories());
+        var untried = planner.FindUntried(Node, wanted, isKernelNew: NewKernel is not null);
+        return untried is null ? TimeSpan.Zero : Policy.Soak;
+    }
 
     // The closed window ends the list. So ask the later checks now: you can fix what they find before the window opens.
     private IEnumerable<Issue> CheckBeforeWindow()

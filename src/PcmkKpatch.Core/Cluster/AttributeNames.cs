@@ -14,6 +14,9 @@ public static class AttributeNames
     /// <summary>What the node found when it last checked itself. Private, too.</summary>
     public const string Findings = "kpatch-findings";
 
+    /// <summary>In a trial under load: the question of the waiting node, or the answer to it. Private, too.</summary>
+    public const string Trial = "kpatch-trial";
+
     /// <summary>The running kernel.</summary>
     public const string Kernel = "kpatch-kernel";
 

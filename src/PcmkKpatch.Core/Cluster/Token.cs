@@ -62,6 +62,9 @@ public sealed record Token
     /// <summary>When this text was written, by the writer's clock: 2026-01-31T22:15:00Z.</summary>
     public string Since { get; private init; } = "";
 
+    /// <summary>The same as a time; null if it cannot be read.</summary>
+    public DateTimeOffset? Time => CibText.Moment(Since);
+
     /// <summary>What the node does, or did, with the token.</summary>
     public TokenUse Use { get; private init; }
 
@@ -138,8 +141,7 @@ public sealed record Token
     /// <summary>
     /// True if the text is older than that. An unreadable time and one in the future do not count as old.
     /// </summary>
-    public bool IsOlderThan(TimeSpan age, DateTimeOffset now) =>
-        CibText.Moment(Since) is { } since && now - since > age;
+    public bool IsOlderThan(TimeSpan age, DateTimeOffset now) => now - Time > age;
 
     /// <summary>Reads a token. Never throws: unknown text gives <see cref="TokenState.Unreadable"/>.</summary>
     public static Token Parse(string text)

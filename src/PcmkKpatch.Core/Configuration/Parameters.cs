@@ -74,7 +74,8 @@ public static class Parameters
         "soak", "60s", "how long a patched node is checked before it returns to service",
         "How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a "
         + "warning or an oops, a systemd unit fails, corosync is not scheduled in time, or health_check fails; see "
-        + "rollback. 0: check once." + Times);
+        + "rollback. Once in a rollout, the second node also waits that long while the first one carries services "
+        + "with the patch. 0: check once." + Times);
 
     private static readonly Parameter s_healthCheck = new(
         "health_check", "", "your own program that checks a node's health",
@@ -119,7 +120,8 @@ public static class Parameters
         "probation", "10min", "how long after a run a crash is blamed on the patch",
         "How long a patch stays on probation after a successful run. If the node crashes in that time, the patch is "
         + "quarantined: no node loads it again, also not at boot, until you run \"pcmk-kpatch quarantine --clear\". A "
-        + "normal shutdown or reboot ends the probation. 0: only a crash during the run counts." + Times);
+        + "normal shutdown or reboot ends the probation. On the first node, it lasts at least until the patch was "
+        + "tried under load. 0: only a crash during the run counts." + Times);
 
     private static readonly Parameter s_retryDelay = new(
         "retry_delay", "15min", "delay before a node tries again",

@@ -74,11 +74,11 @@ public sealed record Policy
     public string? Notify { get; init; }
 
     /// <summary>
-    /// Longer than any run takes if nothing is wrong: the limits of all phases, the package manager's and the loader's,
-    /// and a reserve. After this time the worker that holds the token must be hanging. It cannot report that itself,
-    /// because the agent is stopped on a node in standby.
+    /// Longer than any run takes if nothing is wrong: the limits of all phases with a trial under load, the package
+    /// manager's and the loader's, and a reserve. After this time the worker that holds the token must be hanging. It
+    /// cannot report that itself, because the agent is stopped on a node in standby.
     /// </summary>
-    public TimeSpan LongestRun => DrainTimeout + TransitionTimeout + Soak + (2 * ConfirmTimeout) + Pause
+    public TimeSpan LongestRun => DrainTimeout + TransitionTimeout + (2 * Soak) + (2 * ConfirmTimeout) + Pause
         + TimeSpan.FromMinutes(30) + (Reboot == KernelReboot.No ? TimeSpan.Zero : LongestBoot);
 
     /// <summary>Large servers check their memory for half an hour before they boot.</summary>
@@ -87,6 +87,10 @@ public sealed record Policy
     /// <summary>True if the holder should have released the token, or returned from its reboot, by now.</summary>
     public bool IsOverdue(Token token, DateTimeOffset now) => token.State == TokenState.Held
         && token.IsOlderThan(token.IsReboot ? LongestBoot : LongestRun, now);
+
+    /// <summary>A patch is tried under load (law 12). With drain=none, it is loaded under load anyway.</summary>
+    /// <param name="withReboot">The nodes are rebooted, which always drains them.</param>
+    public bool HasTrials(bool withReboot) => withReboot || Drain == DrainMode.Standby;
 
     /// <summary>The delay after that many unsuccessful runs in a row. It doubles each time, up to a day.</summary>
     public TimeSpan RetryAfter(int times)

@@ -159,13 +159,14 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
         return currentRun + ((open - 1) * (timePerNode + s_betweenNodes));
     }
 
-    // Without the pause, because the parameter may have changed since.
+    // Without the pause, because the parameter may have changed since. And only one run waits for the trial.
     private static TimeSpan? TimeOfLastRun(NodeHistory history)
     {
         if (history.Runs.FirstOrDefault(run => run.IsGood) is not { } last)
             return null;
         var pause = last.Phases.FirstOrDefault(phase => phase.Name == Phase.Pause.Word())?.Took ?? TimeSpan.Zero;
-        return last.Took - pause;
+        var trials = last.Phases.Where(phase => phase.Name == Phase.Trial.Word());
+        return trials.Aggregate(last.Took - pause, (time, trial) => time - trial.Took);
     }
 }
 

@@ -128,6 +128,10 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event PatchQuarantined = new(
         "04e290b59f2144baab7b342435d5918b", "patch-quarantined", NoticeLevel.Error);
 
+    /// <summary>After a run that failed, a node has booted without the patch that it had before.</summary>
+    public static readonly Event PatchNotRestored = new(
+        "b41c7e0a95d2463f8c1e6a7d20f39b58", "patch-not-restored", NoticeLevel.Error);
+
     /// <summary>The worker cannot continue: a tool has failed for about a minute, or a disk is full.</summary>
     public static readonly Event WorkerBlocked = new(
         "5920e59e4094413089cb47d86ff6953e", "worker-blocked", NoticeLevel.Error, Lasts: true);

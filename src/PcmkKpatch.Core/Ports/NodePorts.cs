@@ -18,7 +18,9 @@ public sealed record NodePorts(
     IJournal Journal,
     IHost Host,
     IRehearsalStore Rehearsals,
-    ILockspaces Lockspaces);
+    ILockspaces Lockspaces,
+    ITrials Trials,
+    IPatchCopies Copies);
 
 public interface ICluster
 {
@@ -68,6 +70,15 @@ public interface ITokenStore
 public interface IHoldStore
 {
     HoldsView ReadAll();
+
+    /// <summary>
+    /// The build ids that were quarantined when this node last saw the cluster. This also works at boot, and does not
+    /// throw.
+    /// </summary>
+    IReadOnlyCollection<string> ReadLastKnownQuarantines();
+
+    /// <summary>Quarantines a patch that has crashed another node, unless that crash is known already.</summary>
+    void Quarantine(Quarantine quarantine);
 }
 
 public interface IRehearsalStore
@@ -198,8 +209,11 @@ public interface IBootStore
     /// </summary>
     string? Stage(PatchModule module);
 
-    /// <summary>Removes an older module.</summary>
+    /// <summary>Deletes a module that was replaced in the kernel.</summary>
     string? Remove(string path);
+
+    /// <summary>Renames an older module, so that it is not loaded at boot any more.</summary>
+    string? SetAside(string path);
 
     /// <summary>
     /// Renames all copies of these builds, so that they are not loaded. This includes those for another kernel: a node
@@ -209,7 +223,7 @@ public interface IBootStore
 
     /// <summary>
     /// Gives the copies that <see cref="RemoveBuilds"/> has renamed their names back, except those of these builds. If
-    /// a newer patch was installed since, the copy is deleted.
+    /// a newer patch was installed since, the copy is set aside.
     /// </summary>
     string? RestoreBuilds(IReadOnlyCollection<string> except);
 
@@ -228,49 +242,6 @@ public interface IBootStore
 /// <param name="HasModule">This module is among them, byte for byte.</param>
 public sealed record BootView(
     bool ServiceInstalled, bool ServiceEnabled, IReadOnlyList<string> Modules, bool Staged, bool HasModule);
-
-/// <summary>
-/// What this node remembers about patches that are on probation, or that crashed it. A change is on the disk when
-/// the call returns.
-/// </summary>
-public interface IProbationStore
-{
-    /// <summary>The patch on probation. Null if there is none.</summary>
-    PatchProbation? Read();
-
-    /// <summary>Begins a probation before the loader starts. It replaces an older one.</summary>
-    void Start(PatchProbation probation);
-
-    /// <summary>
-    /// The run has ended, and the patch stays in force, so its probation ends after that time. An orderly shutdown ends
-    /// it early.
-    /// </summary>
-    void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime);
-
-    /// <summary>Ends the probation.</summary>
-    void Clear();
-
-    /// <summary>Remembers that the patch crashed this node, until you clear it.</summary>
-    void Quarantine(PatchProbation probation);
-
-    /// <summary>The build ids of the patches that crashed this node.</summary>
-    IReadOnlyCollection<string> ReadQuarantined();
-}
-
-/// <summary>A patch on probation: from before its load until some time after the run.</summary>
-/// <param name="Boot">The boot in which it was loaded.</param>
-/// <param name="Patch">The name of the module.</param>
-/// <param name="BuildId">The build id of the module.</param>
-public sealed record PatchProbation(string Boot, string Patch, string BuildId)
-{
-    /// <summary>The only format that this version reads.</summary>
-    public const int KnownFormat = 1;
-
-    public int Format { get; init; } = KnownFormat;
-
-    /// <summary>The uptime at which the probation ends. Null while the run is in progress.</summary>
-    public TimeSpan? EndsAt { get; init; }
-}
 
 /// <summary>
 /// This node's journal: the current run, and the last ones that have ended. A change is on the disk when the call

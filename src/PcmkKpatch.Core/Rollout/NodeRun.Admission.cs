@@ -14,28 +14,6 @@ public sealed partial class NodeRun
     // late that it loses its turn.
     private static readonly TimeSpan s_windowPoll = TimeSpan.FromSeconds(30);
 
-    /// <summary>
-    /// The token names this node for a run that has ended: the release was undone by a partition, or by an old CIB
-    /// that was pushed from a file. The same may have brought our standby back. The run ends once more with its old
-    /// verdict.
-    /// </summary>
-    public Run ReleaseAgain(Run ended)
-    {
-        var run = ended.WithoutBaseline() with
-        {
-            Boot = ports.Host.BootId,
-            Ended = null,
-            IsReleaseRetry = true,
-            Phase = ports.Cluster.ReadStandby().IsOurs ? Phase.Unstandby : Phase.Release,
-            PhaseSince = Now.Uptime,
-            IsStandbyPending = false,
-        };
-        if (ended.Verdict != Verdict.Patched || ports.Kernel.Read().HasInForce(ended.Patch!))
-            return run;
-        var reason = $"the token named a run again that had ended with: {ended.Reason}";
-        return run with { Verdict = Verdict.Refused, Reason = reason };
-    }
-
     private StepResult Acquire(Run run)
     {
         // This node was made from a copy of another node's disk. The next worker begins a run of its own.
@@ -186,55 +164,23 @@ public sealed partial class NodeRun
             : Recover(run with { Id = token.Run }, token, "with a token that its journal does not know");
     }
 
-    /// <summary>
-    /// The journal of a run was lost, but its token or its standby is still there. So this run ends it, and halts the
-    /// rollout.
-    /// </summary>
-    /// <param name="run">A run that has not begun.</param>
-    /// <param name="token">The token of the lost run. Null if it does not name this node.</param>
-    /// <param name="found">What was found.</param>
-    public StepResult Recover(Run run, Token? token, string found)
-    {
-        var lost = run with
-        {
-            Rehearsal = null,
-            // The parameter drain may have been changed since, so it is unknown how the lost run drained the node.
-            IsStandbyPending = true,
-            Verdict = Verdict.JournalLost,
-            Reason = $"{run.Node} was found {found}",
-        };
-        var probation = ports.Probation.Read();
-        // If the disk is new or was restored, only the token says with which patch this node crashed.
-        if (probation is null && token is { Build.Length: > 0 } && token.Boot != run.Boot && !IsOutdated(token))
-            ports.Probation.Quarantine(new PatchProbation(token.Boot, "its patch", token.Build));
-        if (probation is not null && probation.Boot != run.Boot)
-        {
-            Quarantine(probation, mayFail: true);
-            probation = null;
-        }
-
-        // A probation that has no end yet, or a transition in progress, means that the lost run had changed the kernel.
-        // Then you must decide.
-        var isKernelUnsafe = probation is { EndsAt: null }
-            || ports.Kernel.Read().Patches.Any(patch => patch.InTransition);
-        return isKernelUnsafe ? LeaveParked(lost) : GoTo(lost, Phase.Unstandby);
-    }
-
-    // This node has ended a later run, so an old CIB was restored. But if the disk was restored, the last run that it
-    // knows is older than the token.
-    private bool IsOutdated(Token token) =>
-        ports.Journal.ReadLast() is { } last && token.IsOlderThan(TimeSpan.Zero, last.Started);
-
     private StepResult Gate(Run run)
     {
         if (FindReasonToStop(run, out var token) is { } stop)
             return Fail(run, stop);
         if (ports.Host.ReadPolicy() is not { } policy)
             return Fail(run, Verdict.AgentStopped, "the agent was stopped on this node");
-        run = run with { Policy = policy };
+        run = run with { Policy = policy, IsByHand = ports.Host.IsDebugStart };
+        return run.Trial is { Step: TrialStep.Asked } trial && !run.IsByHand
+            ? WaitAtGate(run, trial)
+            : AskGate(run, token!);
+    }
+
+    private StepResult AskGate(Run run, Token token)
+    {
         var kernel = ports.Kernel.Read();
-        var chosen = run.NewKernel is null ? ChoosePatch(policy, kernel.Release) : null;
-        if ((FindWhyNoRebootIsDue(run, kernel) ?? FindWhyPatchChanged(run, chosen, token!)) is { } why)
+        var chosen = run.NewKernel is null ? ChoosePatch(run.Policy, kernel.Release) : null;
+        if ((FindWhyNoRebootIsDue(run, kernel) ?? FindWhyPatchChanged(run, chosen, token)) is { } why)
             return TryWithoutReboot(run, kernel, why) ?? Fail(run, Verdict.Refused, why);
         // Up to Pacemaker 2.1.5, the DC sleeps now, because the token was changed. The checks use that time. But with
         // patch=package, dnf may have taken minutes.
@@ -266,8 +212,10 @@ public sealed partial class NodeRun
         // This may ask dnf about the next kernel.
         run = run.Rehearsal is null ? run : NoteWhatARunWouldMeet(run, warnings, preflight);
         var view = ports.Cluster.Read();
-        if (AskAgainIfChanged(run, preflight.Cluster, view) is { } again)
+        if ((AskAgainIfChanged(run, preflight.Cluster, view) ?? WaitBeforeDrain(run, view)) is { } again)
             return again;
+        if (run.Rehearsal is null && !new PatchKeeper(ports).PrepareRun(run, kernel))
+            return Fail(run, Verdict.Refused, "the patch was removed or replaced after the run had taken the token");
         var text = string.Join("; ", warnings.Select(warning => $"warning: {warning}"));
         return BeginDrain(run, view) with { Message = text };
     }

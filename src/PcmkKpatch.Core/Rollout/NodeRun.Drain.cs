@@ -83,15 +83,19 @@ public sealed partial class NodeRun
     private StepResult ContinueDrained(Run run, ClusterView view)
     {
         run = run with { DrainRecord = DrainRecord.AfterDrain(run, view, Now, ReadDowntimes) };
-        return FindNextPhase(run, run.Phase) switch
-        {
-            Phase.Load => ContinueToLoad(run),
-            // A rehearsal compares the node's health with this moment, as a run does with the moment of the load or the
-            // reboot.
-            Phase.Reboot or Phase.Verify => GoToNext(run with { HealthBaseline = ports.Health.ReadBaseline() }),
-            _ => GoToNext(run),
-        };
+        if (run.Phase == Phase.Drain && WaitAfterDrain(run, view) is { } wait)
+            return wait;
+        return ContinueToKernel(run with { Trial = run.Trial?.Step == TrialStep.Passed ? run.Trial : null });
     }
+
+    private StepResult ContinueToKernel(Run run) => FindNextPhase(run, run.Phase) switch
+    {
+        Phase.Load => ContinueToLoad(run),
+        // A rehearsal compares the node's health with this moment, as a run does with the moment of the load or the
+        // reboot.
+        Phase.Reboot or Phase.Verify => GoToNext(run with { HealthBaseline = ports.Health.ReadBaseline() }),
+        _ => GoToNext(run),
+    };
 
     private StepResult Unstandby(Run run)
     {

@@ -10,7 +10,8 @@ public sealed partial class NodeRun
     // A pause may last for hours, and each look starts processes.
     private static readonly TimeSpan s_pausePoll = TimeSpan.FromSeconds(10);
 
-    // The node is patched and back in service. Watch it with its load before the next node may begin.
+    // The node is patched and back in service. Watch it with its load before the next node may begin: for the
+    // parameter pause, or for the rest of its soak if it had to return early (law 12).
     private StepResult Pause(Run run)
     {
         if (!run.Verdict.IsSuccess())
@@ -20,19 +21,23 @@ public sealed partial class NodeRun
         // The standby can reappear after a partition heals, because the other side still had it.
         if (ports.Cluster.ReadStandby().IsOurs)
             return GoTo(WithPauseTime(run), Phase.Unstandby);
+        var isSoaking = Elapsed(run) < run.SoakLeft;
         if (ports.Host.IsAbortRequested())
-            return GoToNext(WithPauseTime(run));
+            return isSoaking ? Fail(run, Verdict.Aborted, DescribeAbort()) : GoToNext(WithPauseTime(run));
         var health = CheckHealth(run);
         run = NoteHealth(run, health);
         // If you change the parameter during the pause, the new value counts.
-        var left = (ports.Host.ReadPolicy() ?? run.Policy).Pause - Elapsed(run);
+        var pause = (ports.Host.ReadPolicy() ?? run.Policy).Pause;
+        var left = (pause > run.SoakLeft ? pause : run.SoakLeft) - Elapsed(run);
         if (health.Problems.Count > 0 || (left < -s_healthTimeout && IsHealthUnknownForLong(run)))
-            return FailUnhealthy(run, health, "during its pause");
+            return FailUnhealthy(run, health, isSoaking ? "in the rest of its soak" : "during its pause");
         if (left > TimeSpan.Zero)
         {
-            var next = left < s_pausePoll ? left : s_pausePoll;
-            var progress = $"{run.Node} is {run.Verdict.Word()} and in service; pausing before the next node may begin";
-            return StepResult.Wait(run, next, progress);
+            var (poll, what) = isSoaking
+                ? (s_idlePoll, "it serves the rest of its soak")
+                : (s_pausePoll, "pausing before the next node may begin");
+            var progress = $"{run.Node} is {run.Verdict.Word()} and in service; {what}";
+            return StepResult.Wait(run, left < poll ? left : poll, progress);
         }
 
         return health.Unknown is { } unknown
@@ -58,7 +63,7 @@ public sealed partial class NodeRun
     {
         if (run.Verdict != Verdict.Patched)
             return GoToNext(run);
-        var module = run.Patch!;
+        var module = FindFile(run);
         var boot = ports.Boot.Read(module);
         if (!boot.ServiceInstalled)
             return GoToNext(run);
@@ -75,12 +80,14 @@ public sealed partial class NodeRun
 
         if (boot.HasModule && replaced.Count == 0 && boot.ServiceEnabled)
             return GoToNext(run);
+        string? Remove(string path) =>
+            WasReplacedInKernel(path, run, kernel) ? ports.Boot.Remove(path) : ports.Boot.SetAside(path);
         var notCopied = boot is { HasModule: false, Staged: false } ? ports.Boot.Stage(module) : null;
         // You may have installed one of these files yourself, so the log names them.
         var deleted = notCopied is null && replaced.Count > 0
-            ? $"; deleting what it replaces: {string.Join(", ", replaced)}"
+            ? $"; removing what it replaces: {string.Join(", ", replaced)}"
             : "";
-        if ((notCopied ?? ReplaceAtBoot(module, boot, replaced)) is not { } failure)
+        if ((notCopied ?? ReplaceAtBoot(module, boot, replaced, Remove)) is not { } failure)
             return StepResult.Wait(run, TimeSpan.Zero, $"preparing to load {module.Name} at boot{deleted}");
         var notYet = $"{module.Name} cannot be prepared for the next boot yet: {failure}{deleted}";
         return IsOverdue(run)
@@ -92,8 +99,12 @@ public sealed partial class NodeRun
     private static List<string> FindReplacedPatches(Run run, BootView boot, KernelView kernel) =>
     [
         .. boot.Modules.Where(path => PatchOrder.Compare(NameOf(path), run.Patch!.Name) < 0
-            || (run.PatchBaseline!.Contains(NameOf(path)) && !IsInForce(path, kernel))),
+            || WasReplacedInKernel(path, run, kernel)),
     ];
+
+    // Only such a patch is deleted (law 13). For the others, only their names say that they are older.
+    private static bool WasReplacedInKernel(string path, Run run, KernelView kernel) =>
+        run.PatchBaseline!.Contains(NameOf(path)) && !IsInForce(path, kernel);
 
     private static bool IsInForce(string path, KernelView kernel) => kernel.Patch(NameOf(path)) is { InForce: true };
 
@@ -101,9 +112,10 @@ public sealed partial class NodeRun
     private static string NameOf(string path) => Path.GetFileNameWithoutExtension(path).Replace('-', '_');
 
     // Ends at the first change that fails, and returns why. The next step reads again what is left to do.
-    private string? ReplaceAtBoot(PatchModule module, BootView boot, List<string> replaced)
+    private string? ReplaceAtBoot(
+        PatchModule module, BootView boot, List<string> replaced, Func<string, string?> remove)
     {
-        if (replaced.Select(ports.Boot.Remove).FirstOrDefault(failure => failure is not null) is { } notRemoved)
+        if (replaced.Select(remove).FirstOrDefault(failure => failure is not null) is { } notRemoved)
             return notRemoved;
         if (!boot.HasModule && ports.Boot.Commit(module) is { } notRenamed)
             return notRenamed;
@@ -119,6 +131,8 @@ public sealed partial class NodeRun
         if (ChooseDefaultKernel(run) is { } step)
             return step;
         SetEndOfProbation(run);
+        if (IsSuccess(run))
+            new PatchKeeper(ports).NoteSuccess();
         var failedDrains = CountFailedDrains(run);
         if (failedDrains != run.FailedDrains)
             return StepResult.AtOnce(run with { FailedDrains = failedDrains });
@@ -151,6 +165,8 @@ public sealed partial class NodeRun
 
     private StepResult ReleaseToken(Run run, Token? token)
     {
+        if (!run.IsReleaseRetry)
+            QuarantineAfterTrial(run);
         var after = FindNextToken(run, token);
         var ended = run with { Ended = Now.Wall, TimesPostponed = CountTimesPostponed(run) };
         return ports.Tokens.Release(token, after, ended)
@@ -196,6 +212,7 @@ public sealed partial class NodeRun
             Ended = run.Ended ?? Now.Wall,
             TimesPostponed = CountTimesPostponed(run),
             NewestKernel = FindNewestKernel(run),
+            ExpectsTrial = IsSuccess(run) && !run.IsByHand && AwaitsTrial(run),
         };
         return StepResult.Done($"{run.Verdict.Word()}: {run.Reason}", ended) with
         {
@@ -269,13 +286,19 @@ public sealed partial class NodeRun
     {
         try
         {
-            ports.Probation.SetEnd(probation, run.Policy.Probation, Now.Uptime);
+            ports.Probation.SetEnd(probation, run.Policy.Probation, Now.Uptime, AwaitsTrial(run));
         }
         catch (ToolFailedException) when (Elapsed(run) > s_minute)
         {
             // Other nodes wait for the token. The probation goes on, and the next worker sets its end.
         }
     }
+
+    // The next node will try under load what this run has put on its node.
+    private bool AwaitsTrial(Run run) => TrialSubject.Of(run.NewKernel, run.Patch) is { } wanted
+        && wanted with { Patch = run.Patch?.Name } is var subject
+        && !(run.Trial is { IsTried: true } trial && trial.Subject.Covers(subject))
+        && new TrialWatch(ports, clock).IsAwaited(subject, run.Policy, run.NewKernel is not null);
 
     // The kernel is not safe. The node stays as it is, with the token, until you abort the run or reboot the node.
     private StepResult Park(Run run)

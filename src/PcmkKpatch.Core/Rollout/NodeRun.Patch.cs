@@ -26,7 +26,7 @@ public sealed partial class NodeRun
                 : StepResult.Wait(run, s_idlePoll, $"{package} is not installed yet: {failure}");
         }
 
-        return IsFileUnchanged(run)
+        return ports.Copies.Keep(run.Patch)
             ? ContinueToLoad(run)
             : Fail(run, Verdict.InstallFailed, $"{package} was installed, but {path} is missing or was changed");
     }
@@ -66,13 +66,13 @@ public sealed partial class NodeRun
             return Fail(run, end);
         if (CheckBeforeChange(run, kernel, view) is { } issue)
         {
-            return Elapsed(run) > TimeLeftToDrain(run)
+            return Elapsed(run) > TimeLeftToDrain(run) || !CanPass(issue)
                 ? Refuse(run, issue)
                 : StepResult.Wait(run, s_poll, issue.Why);
         }
 
         StartProbation(run);
-        var answer = ports.Kernel.Load(module, run.Policy.Loader);
+        var answer = ports.Kernel.Load(FindFile(run), run.Policy.Loader);
         run = answer.Blocked is { } blocked ? run.WithEvidence(blocked.Evidence) : run;
         // Believe the kernel, not the loader. But kpatch may have begun to remove a patch that stalled.
         if (ports.Kernel.Read().Patch(module.Name) is { } loaded && (loaded.Enabled || !answer.Stalled))
@@ -108,6 +108,10 @@ public sealed partial class NodeRun
             return refusal;
         return run.Patch is null || IsFileUnchanged(run) ? null : Catalogue.PatchChanged.With(run.Patch.Path);
     }
+
+    // A drained node only waits for what can pass. What is wrong with the patch or the kernel stays until you fix it.
+    private static bool CanPass(Issue issue) =>
+        issue.Id == Catalogue.KernelTransition.Id || issue.Id.Split('.')[0] is not ("patch" or "kernel");
 
     // The probation is noted right before the loader starts. An earlier try of this step may have come that far. Null
     // if it cannot be read: then note it again, and if the run fails, look in the kernel for what is left of a load.
@@ -217,7 +221,8 @@ public sealed partial class NodeRun
         if (FindServicesThatNeedThisNode(run, view) is { Count: > 0 } down)
         {
             var why = $"it returned to service early, because only {run.Node} can run {string.Join(", ", down)}";
-            return ReturnIfHealthy(done with { Reason = $"{done.Reason}; {why}" });
+            var rest = run.Policy.Soak > Elapsed(run) ? run.Policy.Soak - Elapsed(run) : TimeSpan.Zero;
+            return ReturnIfHealthy(done with { Reason = $"{done.Reason}; {why}", SoakLeft = rest });
         }
 
         var health = CheckHealth(run);
@@ -234,6 +239,7 @@ public sealed partial class NodeRun
 
     private static Run Succeed(Run run)
     {
+        run = run with { SoakLeft = TimeSpan.Zero };
         var kernel = run.NewKernel is { } change ? $"{run.Node} runs {change.To}" : "";
         if (run.Patch is not { } patch)
             return run with { Verdict = Verdict.Rebooted, Reason = kernel };
@@ -346,9 +352,12 @@ public sealed partial class NodeRun
 
     private bool IsFileUnchanged(Run run)
     {
-        var choice = ports.Kernel.Choose(Parameters.PatchOf(run.Patch!.Path), run.Patch.Release);
+        var choice = ports.Kernel.Choose(Parameters.PatchOf(FindFile(run).Path), run.Patch!.Release);
         return choice is PatchChoice.Found { Module: var file } && file.IsBuild(run.Patch.BuildId);
     }
+
+    // The run works with its own copy. Only a run that an older version began has none.
+    private PatchModule FindFile(Run run) => ports.Copies.Find(run.Patch!.BuildId) ?? run.Patch;
 
     private static IReadOnlyList<string> FindPatchesInForce(KernelView kernel) =>
         [.. kernel.Patches.Where(patch => patch.InForce).Select(patch => patch.Name).Order(StringComparer.Ordinal)];

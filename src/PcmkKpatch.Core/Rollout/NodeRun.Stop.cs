@@ -37,6 +37,8 @@ public sealed partial class NodeRun
     {
         if (!IsDrainedByUs(run, view))
             return null;
+        if (FindCrashInTrial(run, view) is { } crash)
+            return crash;
         if (FindLostNode(run, view) is { } lost)
             return new Ending(Verdict.Refused, $"{lost} was lost while {run.Node} was in standby");
         var down = FindServicesThatNeedThisNode(run, view) ?? FindFailingPromotions(run, view);

@@ -10,8 +10,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     // The whole run. A phase that has nothing to do in this run is skipped.
     private static readonly Phase[] s_phases =
     [
-        Phase.Acquire, Phase.Gate, Phase.Standby, Phase.Drain, Phase.Reboot, Phase.Rejoin, Phase.Install, Phase.Load,
-        Phase.Verify, Phase.Soak, Phase.Unstandby, Phase.Confirm, Phase.Pause, Phase.Persist, Phase.Release,
+        Phase.Acquire, Phase.Gate, Phase.Standby, Phase.Drain, Phase.Trial, Phase.Reboot, Phase.Rejoin, Phase.Install,
+        Phase.Load, Phase.Verify, Phase.Soak, Phase.Unstandby, Phase.Confirm, Phase.Pause, Phase.Persist, Phase.Release,
     ];
 
     // A step may take minutes, because it starts your own programs. So a phase is timed from its real beginning.
@@ -55,6 +55,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         Phase.Gate => Gate(run),
         Phase.Standby => Standby(run),
         Phase.Drain => TryUnlessEnded(run, Drain),
+        Phase.Trial => WaitForTrial(run),
         Phase.Reboot => TryUnlessEnded(run, Reboot),
         Phase.Rejoin => Rejoin(run),
         Phase.Install => TryUnlessEnded(run, Install),
@@ -87,6 +88,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     {
         Phase.Standby => run.FoundInStandby || run.Drain == DrainMode.None,
         Phase.Drain => run.Drain == DrainMode.None,
+        Phase.Trial => run.Trial is not { IsDrained: true, Step: not TrialStep.Passed },
         Phase.Reboot or Phase.Rejoin => run.NewKernel is null,
         Phase.Install => run.Patch?.Package is null,
         Phase.Load => run.Patch is null,
@@ -94,7 +96,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         Phase.Soak => run.Rehearsal is not null,
         Phase.Unstandby => run.Drain == DrainMode.None && !run.IsStandbyPending,
         Phase.Confirm => run.IsReleaseRetry,
-        Phase.Pause => !IsSuccess(run) || run.Policy.Pause == TimeSpan.Zero,
+        Phase.Pause => !IsSuccess(run) || (run.Policy.Pause == TimeSpan.Zero && run.SoakLeft == TimeSpan.Zero),
         Phase.Persist => !IsSuccess(run) || run.Patch is null || run.Policy.Persist == Persist.No,
         _ => false,
     };
@@ -118,6 +120,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         {
             // Nothing was changed yet, or the node is back in service.
             Phase.Acquire or Phase.Gate or Phase.Confirm or Phase.Pause or Phase.Persist => GoTo(run, Phase.Release),
+            Phase.Trial when !run.Trial!.IsDrained => GoTo(run, Phase.Release),
             // First remove what the loader left in the kernel.
             Phase.Load when WasLoaderStarted(run) != false => ReverseFailedLoad(run),
             // Only a reboot makes the kernel safe again, or you decide.
@@ -142,140 +145,6 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
 
     private StepResult GoTo(Run run, Phase phase) =>
         StepResult.AtOnce(run with { Phase = phase, PhaseSince = Now.Uptime, WaitingSince = null, Ended = null });
-
-    // The node has booted since the last step. A patch that was only loaded is gone.
-    private StepResult ContinueAfterReboot(Run before)
-    {
-        var cause = FindBootCause(before);
-        // Health values of another boot cannot be compared with those of this one.
-        var run = before with
-        {
-            Boot = ports.Host.BootId,
-            IsShutDown = false,
-            HealthBaseline = null,
-            // The boot has removed the lockspace that the warning was about.
-            FenceWarning = null,
-        };
-        var quarantined = QuarantineAfterBoot(run);
-        // It only waited for its turn.
-        if (run.Phase == Phase.Acquire)
-            return GoTo(run, Phase.Acquire);
-        return cause switch
-        {
-            BootCause.PlannedReboot => ContinueAfterPlannedReboot(run, before.HealthBaseline),
-            BootCause.Rollback => ReturnAfterRollback(run),
-            // The patch is loaded at boot, so nothing has changed.
-            BootCause.Orderly when quarantined is null && IsPatchedAtBoot(run) =>
-                GoTo(run with { HealthBaseline = ports.Health.ReadBaseline() }, run.Phase),
-            BootCause.Orderly or BootCause.Crash => EndInterruptedRun(run, cause, quarantined),
-        };
-    }
-
-    private static BootCause FindBootCause(Run run) => run switch
-    {
-        { Phase: Phase.Reboot, NewKernel.IsRebootRequested: true } => BootCause.PlannedReboot,
-        // The node did not reboot in time, so the run was parked, and you have rebooted the node since.
-        { Phase: Phase.Parked, Verdict: Verdict.RebootFailed } => BootCause.PlannedReboot,
-        // The node could not join the cluster, so you have rebooted it to get the old kernel back.
-        { Phase: Phase.Rejoin, IsShutDown: true } => BootCause.PlannedReboot,
-        { Phase: Phase.Rollback } => BootCause.Rollback,
-        { IsShutDown: true } => BootCause.Orderly,
-        _ => BootCause.Crash,
-    };
-
-    // A patch that is still on probation may have crashed the node. Null if there is none.
-    private PatchProbation? QuarantineAfterBoot(Run run)
-    {
-        var probation = ports.Probation.Read();
-        if (probation is not null)
-            Quarantine(probation, mayFail: run.Phase != Phase.Acquire);
-        return probation;
-    }
-
-    private bool IsPatchedAtBoot(Run run) =>
-        run is { Verdict: Verdict.Patched, Patch: { } patch } && ports.Kernel.Read().HasInForce(patch);
-
-    // The drain's time limit is counted from the boot.
-    private StepResult ContinueAfterPlannedReboot(Run run, HealthBaseline? healthBefore)
-    {
-        run = run with { DrainSince = Now.Uptime, HealthBaseline = healthBefore };
-        return GoTo(run with { Verdict = Verdict.Undecided, Reason = "" }, Phase.Rejoin);
-    }
-
-    // The reboot was ours, so the verdict that asked for it stays.
-    private StepResult ReturnAfterRollback(Run run)
-    {
-        // The new kernel itself may be the cause, and it has started again.
-        if (run is { Verdict: Verdict.Unhealthy, NewKernel: { } planned } && ports.Kernel.Read().Release == planned.To)
-            return LeaveParked(run with { Reason = $"{run.Reason}; rebooted, but it started {planned.To} again" });
-        return ReturnToService(run with { Reason = $"{run.Reason}; rebooted without the patch" });
-    }
-
-    // The node crashed, or you rebooted it. It returns to service if its kernel is good, and the run ends.
-    private StepResult EndInterruptedRun(Run run, BootCause cause, PatchProbation? quarantined)
-    {
-        var reason = DescribeInterruption(run, cause, quarantined);
-        if (run.Phase == Phase.Gate)
-            return Fail(run, Verdict.Refused, reason);
-        // It may have released the token right before.
-        if (run is { Phase: Phase.Release, TokenRelease: TokenRelease.NotBegun })
-            run = run with { TokenRelease = TokenRelease.Begun };
-        // You rebooted the node because its new kernel had failed.
-        if (run.Verdict == Verdict.RebootFailed)
-            return ReturnToService(run);
-        // If you reboot a node that is parked, or after the load, only you know whether the patch was the reason.
-        var isHarmless = cause == BootCause.Orderly && run.Phase != Phase.Parked && !run.HasReachedKernel;
-        // The run has failed before, so it halts the rollout all the same.
-        if (isHarmless && run.Verdict != Verdict.Undecided && run.Verdict.Halts())
-            return ReturnToService(run);
-        var verdict = isHarmless ? Verdict.Refused : Verdict.NodeDown;
-        // When you requested the abort, the node had not crashed. So the abort does not skip your health_check now.
-        if (verdict == Verdict.NodeDown)
-            ports.Host.ClearAbort();
-        // If no patch can be the cause, it may be the new kernel, which has started again.
-        var isParked = cause == BootCause.Crash && quarantined is null && run.Phase.IsOutOfService()
-            && run.NewKernel is { IsRebootRequested: true } planned && ports.Kernel.Read().Release == planned.To;
-        run = run with { Verdict = verdict, Reason = reason };
-        return isParked ? LeaveParked(run) : ReturnToService(run);
-    }
-
-    private string DescribeInterruption(Run run, BootCause cause, PatchProbation? quarantined)
-    {
-        var what = cause == BootCause.Orderly ? "was rebooted" : "crashed";
-        var reason = $"{run.Node} {what} in phase {run.Phase.Word()}";
-        if (quarantined is not null)
-            reason += $" while {quarantined.Patch} was on probation, so that patch is quarantined";
-        // What a successful run has reported is not true any more.
-        if (run.Reason.Length > 0 && !run.Verdict.IsSuccess())
-            reason += $" ({run.Reason})";
-        return run.NewKernel is { IsRebootRequested: true }
-            ? $"{reason}. {run.Node} runs {ports.Kernel.Read().Release} again"
-            : reason;
-    }
-
-    /// <summary>
-    /// Quarantines a patch that crashed this node. While it is on probation, kpatch.service loads nothing. So the
-    /// probation ends last, when no copy of the patch is left that would be loaded at boot.
-    /// </summary>
-    /// <param name="probation">The patch.</param>
-    /// <param name="mayFail">
-    /// The node is out of service, and must return even if the disk is full. The patch then stays on probation, so it
-    /// is not loaded here, and the end of the run tries again.
-    /// </param>
-    public void Quarantine(PatchProbation probation, bool mayFail)
-    {
-        try
-        {
-            ports.Probation.Quarantine(probation);
-            if (ports.Boot.RemoveBuilds([probation.BuildId]) is { } failure)
-                throw new ToolFailedException(probation.Patch, null, $"it may still be loaded at boot: {failure}");
-            ports.Probation.Clear();
-        }
-        catch (ToolFailedException) when (mayFail)
-        {
-            // See above.
-        }
-    }
 
     /// <summary>
     /// Ends a phase if a tool still fails a minute after its limit. A phase checks its limit after it has read the
@@ -310,6 +179,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         Phase.Gate => s_idleTimeout,
         Phase.Standby => s_standbyTimeout,
         Phase.Drain => TimeLeftToDrain(run),
+        Phase.Trial => run.Trial!.Since - run.PhaseSince + FindStepLimit(run, run.Trial),
         Phase.Reboot => TimeLeftToDrain(run) + (run.NewKernel!.IsRebootRequested ? s_rebootTimeout : s_minute),
         Phase.Rejoin or Phase.Confirm => run.Policy.ConfirmTimeout,
         Phase.Install => s_installTimeout,
@@ -324,7 +194,11 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     };
 
     // You may change the parameter during the pause. The phase must also end if the parameters cannot be read.
-    private TimeSpan FindPauseLimit(Run run) => (Fact.Try(ports.Host.ReadPolicy).OrNull() ?? run.Policy).Pause;
+    private TimeSpan FindPauseLimit(Run run)
+    {
+        var pause = (Fact.Try(ports.Host.ReadPolicy).OrNull() ?? run.Policy).Pause;
+        return pause > run.SoakLeft ? pause : run.SoakLeft;
+    }
 
     private static readonly TimeSpan s_minute = TimeSpan.FromMinutes(1);
 
@@ -362,26 +236,11 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         NewKernel = run.NewKernel,
         IsRehearsal = run.Rehearsal is not null,
         Drain = run.Drain,
+        HasHadTrial = run.Trial?.Step == TrialStep.Passed,
     };
 
     private static TokenUse UseOfToken(Run run) => run.Rehearsal is null ? TokenUse.Run : TokenUse.Rehearsal;
 
     // Why a run cannot continue.
     private sealed record Ending(Verdict Verdict, string Reason);
-
-    // Why the node has booted during a run.
-    private enum BootCause
-    {
-        // Also if you rebooted a node while its kernel was being changed, because that is not noted.
-        Crash,
-
-        // You rebooted the node.
-        Orderly,
-
-        // The run has requested the reboot into the new kernel. You may have repeated it.
-        PlannedReboot,
-
-        // The run has rebooted the node to remove the patch, or to get the old kernel back.
-        Rollback,
-    }
 }

@@ -12,7 +12,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
     public StepResult Tick()
     {
         var entry = ports.Journal.Read();
-        var step = entry.Run is { } run ? new NodeRun(ports, clock).Step(run) : Begin(entry.Damaged);
+        var step = entry.Run is { } run ? Continue(run) : Begin(entry.Damaged);
         step = WithPhaseStart(step, entry.Run);
         if (step.After is null)
             ports.Journal.Close(step.Run);
@@ -60,6 +60,31 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
             : failure;
     }
 
+    // A node that waits for its own run may still have to answer for the patch that it has.
+    private StepResult Continue(Run run)
+    {
+        if (run.Phase != Phase.Acquire)
+            return new NodeRun(ports, clock).Step(run);
+        var watch = Fact.Try(() => run.Boot == ports.Host.BootId ? WatchWhileWaiting() : null);
+        var step = new NodeRun(ports, clock).Step(run);
+        if (!watch.IsKnown(out var poll, out _) || poll is null)
+            return step;
+        return step.After is null
+            ? step with { IsTrialExpected = !ports.Host.IsDebugStart }
+            : step with { After = step.After < poll ? step.After : poll };
+    }
+
+    private TimeSpan? WatchWhileWaiting()
+    {
+        var watch = new TrialWatch(ports, clock);
+        if (ports.Host.ReadPolicy() is not { } policy)
+            return null;
+        if (ports.Probation.Read() is { } probation && probation.Boot == ports.Host.BootId
+            && probation.EndsAt <= Now.Uptime)
+            watch.EndProbationIfTried(probation, policy);
+        return watch.Step(policy);
+    }
+
     private StepResult WithPhaseStart(StepResult step, Run? before) =>
         step.Run is { } run && run.Phase != before?.Phase ? step with { Run = run.WithPhaseStart(Now.Wall) } : step;
 
@@ -97,7 +122,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
     private StepResult ReturnWithoutJournal(StepResult step, Run before, ToolFailedException failure)
     {
         var run = new NodeRun(ports, clock);
-        var isKernelUntouched = before is { Phase: Phase.Standby or Phase.Drain or Phase.Install }
+        var isKernelUntouched = before is { Phase: Phase.Standby or Phase.Drain or Phase.Trial or Phase.Install }
             or { Phase: Phase.Reboot, NewKernel.IsRebootRequested: false };
         if (isKernelUntouched && step.Run!.Phase != Phase.Unstandby && run.EndIfOverdue(before, failure) is { } end)
             step = WithPhaseStart(end, before);
@@ -119,6 +144,8 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         EndForgottenProbation();
         if (ports.Host.ReadPolicy() is not { } policy)
             return StepResult.Done("the agent is stopped on this node");
+        if (!ports.Host.IsDebugStart && new TrialWatch(ports, clock).Step(policy) is { } poll)
+            return new StepResult(null, poll, "watching this node for its trial under load");
         ports.Host.ClearAbort();
         return StepResult.AtOnce(NewRun(ports.Host.NewRunId(), policy));
     }
@@ -137,11 +164,11 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
             // Nobody has validated the patch, so its probation continues even if the parameter asks for none.
             var duration = ports.Host.ReadPolicy()?.Probation ?? TimeSpan.Zero;
             duration = duration > TimeSpan.Zero ? duration : Parameters.Defaults.Probation;
-            ports.Probation.SetEnd(probation, duration, Now.Uptime);
+            ports.Probation.SetEnd(probation, duration, Now.Uptime, awaitsTrial: false);
         }
         else if (probation.EndsAt <= Now.Uptime)
         {
-            ports.Probation.Clear();
+            new TrialWatch(ports, clock).EndProbationIfTried(probation, ports.Host.ReadPolicy());
         }
     }
 

@@ -28,6 +28,13 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     /// <summary>The run succeeded, and no other node has a patch due.</summary>
     public bool IsRolloutComplete { get; init; }
 
+    /// <summary>This step is the last of its run, but the worker stays for a trial under load.</summary>
+    public bool IsTrialExpected
+    {
+        get => field || (After is null && Run is { ExpectsTrial: true });
+        init;
+    }
+
     /// <summary>
     /// A debug-start begins one run, and is over when that run has released its token. If no run begins before you act,
     /// debug-start fails, and none may begin later.
@@ -65,9 +72,10 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
             if (Run is null or { Phase: Phase.Acquire } || After is null)
                 return null;
             // This message begins with its phase.
-            return Run.Phase == Phase.Parked && Message.Length > 0
-                ? NodeState.Parse(Message)
-                : NodeState.During(Run) with { Word = Run.Phase.Word(), Text = Message };
+            if (Run.Phase == Phase.Parked && Message.Length > 0)
+                return NodeState.Parse(Message);
+            var progress = NodeState.During(Run) with { Word = Run.Phase.Word(), Text = Message };
+            return ActionRequired ? progress.WithActionRequired() : progress;
         }
     }
 
@@ -88,8 +96,9 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     {
         if (ActionRequired)
             return Run?.Phase == Phase.Parked ? Progress : NodeState.RequireAction(Message);
+        // A node that only watches itself has not looked whether anything is due.
         if (Run is null)
-            return NodeState.Idle;
+            return After is null ? NodeState.Idle : null;
         if (After is null || Run is { Phase: Phase.Release, TokenRelease: TokenRelease.Begun })
             return NodeState.After(Run);
         var isShort = Run.Phase == Phase.Load || (After == TimeSpan.Zero && !Run.Phase.IsPublishedAtOnce());
@@ -142,10 +151,10 @@ public static class StepNotices
         if (step.PreviousRun is { } before)
         {
             var isBeginning = before.Phase == Phase.Gate && run.Verdict == Verdict.Undecided;
-            if (isBeginning && run.Phase is not (Phase.Gate or Phase.Release))
+            if (isBeginning && run.Phase is not (Phase.Gate or Phase.Trial or Phase.Release))
                 return (Event.RunStarted, DescribeTask(run));
             if (before.Phase == Phase.Drain
-                && run.Phase is Phase.Reboot or Phase.Install or Phase.Load or Phase.Verify)
+                && run.Phase is Phase.Trial or Phase.Reboot or Phase.Install or Phase.Load or Phase.Verify)
                 return (Event.NodeDrained, "the node is drained");
             if (before.Phase == Phase.Verify && run.Phase == Phase.Soak)
                 return (Event.PatchInForce, $"{run.Patch!.Name} is in force");

@@ -7,7 +7,8 @@ namespace PcmkKpatch.Core.Runs;
 /// <param name="Word">"idle", "due", "waiting", "action-required", a phase or a verdict.</param>
 /// <param name="Cause">
 /// The id of the issue that prevents the run. If the node waits because its last run was refused, the id of the issue
-/// that refused it follows. In a rehearsal, it is "rehearsal". Otherwise it is empty.
+/// that refused it follows. In a rehearsal, it is "rehearsal". If a run only continues if you act, its progress has
+/// "action-required" here. Otherwise it is empty.
 /// </param>
 /// <param name="Text">The details, for you.</param>
 public sealed record NodeState(string Word, string Cause = "", string Text = "")
@@ -36,6 +37,9 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
 
     /// <summary>It only continues if you act.</summary>
     public bool ActionRequired => Word == NeedsYou;
+
+    /// <summary>The node is in its run, and that only continues if you act.</summary>
+    public bool IsRunBlocked => Cause == NeedsYou;
 
     /// <summary>The phase of the node's run; null if no run is under way there.</summary>
     public Phase? RunPhase => EnumText.Parse<Phase>(Word);
@@ -102,6 +106,13 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
     /// <param name="isReported">It has failed for so long that you were notified.</param>
     public static NodeState OfFailure(ToolFailedException failure, bool isReported) =>
         new(isReported ? NeedsYou : Waiting, Text: $"cannot continue: {failure.Message}");
+
+    /// <summary>The same in a run.</summary>
+    public static NodeState OfFailure(Run run, ToolFailedException failure, bool isReported) =>
+        new(run.Phase.Word(), isReported ? NeedsYou : "", $"cannot continue: {failure.Message}");
+
+    /// <summary>The run only continues if you act.</summary>
+    public NodeState WithActionRequired() => this with { Cause = NeedsYou };
 
     /// <summary>The state of a node during this run.</summary>
     public static NodeState During(Run run)

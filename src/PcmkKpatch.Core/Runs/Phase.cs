@@ -19,6 +19,9 @@ public enum Phase
     /// <summary>Waits until no resource is active on the node.</summary>
     Drain,
 
+    /// <summary>Waits until a patched node has carried services for soak, once in a rollout.</summary>
+    Trial,
+
     /// <summary>Reboots the drained node into its newer kernel, if reboot=yes is set and there is one.</summary>
     Reboot,
 
@@ -49,7 +52,7 @@ public enum Phase
     /// <summary>Waits until all resources that were active before are active again.</summary>
     Confirm,
 
-    /// <summary>Checks the health of the node with its resources before the next node may start.</summary>
+    /// <summary>Checks the node with its resources, for pause or for the rest of a soak that ended early.</summary>
     Pause,
 
     /// <summary>Sets up the patch to be loaded at boot.</summary>
@@ -70,8 +73,9 @@ public static class Phases
     /// <summary>The node is out of service, or may be in a moment. Only one node may be.</summary>
     public static bool IsOutOfService(this Phase phase) => phase switch
     {
-        Phase.Gate or Phase.Standby or Phase.Drain or Phase.Reboot or Phase.Rejoin or Phase.Install or Phase.Load
-            or Phase.Reverse or Phase.Verify or Phase.Soak or Phase.Rollback or Phase.Unstandby or Phase.Parked => true,
+        Phase.Gate or Phase.Standby or Phase.Drain or Phase.Trial or Phase.Reboot or Phase.Rejoin or Phase.Install
+            or Phase.Load or Phase.Reverse or Phase.Verify or Phase.Soak or Phase.Rollback or Phase.Unstandby
+            or Phase.Parked => true,
         Phase.Acquire or Phase.Confirm or Phase.Pause or Phase.Persist or Phase.Release => false,
     };
 
@@ -79,8 +83,9 @@ public static class Phases
     public static bool ChangesKernel(this Phase phase) => phase switch
     {
         Phase.Load or Phase.Reverse or Phase.Verify or Phase.Rollback or Phase.Parked => true,
-        Phase.Acquire or Phase.Gate or Phase.Standby or Phase.Drain or Phase.Reboot or Phase.Rejoin or Phase.Install
-            or Phase.Soak or Phase.Unstandby or Phase.Confirm or Phase.Pause or Phase.Persist or Phase.Release => false,
+        Phase.Acquire or Phase.Gate or Phase.Standby or Phase.Drain or Phase.Trial or Phase.Reboot or Phase.Rejoin
+            or Phase.Install or Phase.Soak or Phase.Unstandby or Phase.Confirm or Phase.Pause or Phase.Persist
+            or Phase.Release => false,
     };
 
     /// <summary>It is published when it begins. Other phases are only published if the run waits in them.</summary>
@@ -88,7 +93,7 @@ public static class Phases
     {
         Phase.Gate or Phase.Standby or Phase.Drain or Phase.Reboot or Phase.Rejoin or Phase.Install or Phase.Rollback
             or Phase.Unstandby or Phase.Confirm or Phase.Pause or Phase.Parked => true,
-        Phase.Acquire or Phase.Load or Phase.Reverse or Phase.Verify or Phase.Soak or Phase.Persist
+        Phase.Acquire or Phase.Trial or Phase.Load or Phase.Reverse or Phase.Verify or Phase.Soak or Phase.Persist
             or Phase.Release => false,
     };
 }
@@ -117,6 +122,12 @@ public enum Verdict
     /// rollout halts.
     /// </summary>
     DrainFailed,
+
+    /// <summary>
+    /// The patched node crashed, became unhealthy or lost a service in its trial under load. This node's kernel is
+    /// unchanged.
+    /// </summary>
+    TrialFailed,
 
     /// <summary>The package that contains the patch could not be installed; the kernel is unchanged.</summary>
     InstallFailed,

@@ -9,8 +9,11 @@ namespace PcmkKpatch.Core.Runs;
 /// </summary>
 public sealed record Run
 {
-    /// <summary>The format of this record. A version that does not know a format refuses to read it.</summary>
-    public const int KnownFormat = 1;
+    /// <summary>
+    /// The format of this record. A version that does not know a format refuses to read it. Format 1 only lacks
+    /// members, so it is read with their defaults.
+    /// </summary>
+    public const int KnownFormat = 2;
 
     /// <summary>After that many drains without a load the rollout halts.</summary>
     public const int MostFailedDrains = 3;
@@ -81,6 +84,21 @@ public sealed record Run
     /// <summary>How long the run has paused, in <see cref="Phase.Pause"/>.</summary>
     public TimeSpan PauseTime { get; init; }
 
+    /// <summary>What was left of soak when the node had to return early. It serves that in its pause.</summary>
+    public TimeSpan SoakLeft { get; init; }
+
+    /// <summary>The trial under load for which this run waits, or has waited; null if there is none.</summary>
+    public Trial? Trial { get; init; }
+
+    /// <summary>How long the run has waited in <see cref="Phase.Trial"/>.</summary>
+    public TimeSpan TrialTime { get; init; }
+
+    /// <summary>When the run ended, the next node was expected to ask this one for a trial.</summary>
+    public bool ExpectsTrial { get; init; }
+
+    /// <summary>You have asked for this run with debug-start.</summary>
+    public bool IsByHand { get; init; }
+
     public Verdict Verdict { get; init; }
 
     /// <summary>The reason for the verdict, one sentence.</summary>
@@ -114,7 +132,7 @@ public sealed record Run
 
     /// <summary>
     /// Since when drain_timeout counts, since boot: the start of the drain, the last live migration or the planned
-    /// reboot. Null before the drain.
+    /// reboot. A trial moves it forward. Null before the drain.
     /// </summary>
     public TimeSpan? DrainSince { get; init; }
 
@@ -174,15 +192,15 @@ public sealed record Run
     public bool IsReleaseRetry { get; init; }
 
     /// <summary>
-    /// How long the run had the token, without its pause; null if it did not succeed. With a reboot, this is wrong if
-    /// the clock was set meanwhile.
+    /// How long the run had the token, without its pause and a trial; null if it did not succeed. With a reboot, this
+    /// is wrong if the clock was set meanwhile.
     /// </summary>
     [JsonIgnore]
     public TimeSpan? TimeTaken
     {
         get
         {
-            var time = (NewKernel is null ? PhaseSince - TokenSince : Ended - TokenTaken) - PauseTime;
+            var time = (NewKernel is null ? PhaseSince - TokenSince : Ended - TokenTaken) - PauseTime - TrialTime;
             return Verdict.IsSuccess() && !IsReleaseRetry && time > TimeSpan.Zero ? time : null;
         }
     }

@@ -53,6 +53,9 @@ public sealed record RunSummary
     /// <summary>See <see cref="Run.DrainRecord"/>.</summary>
     public DrainRecord Drain { get; init; } = new();
 
+    /// <summary>The trial under load for which the run has waited; null if there was none, or if it failed.</summary>
+    public Trial? Trial { get; init; }
+
     /// <summary>What was found about a failure: lines of the kernel log, stacks of tasks.</summary>
     public IReadOnlyList<string> Evidence { get; init; } = [];
 
@@ -88,6 +91,7 @@ public sealed record RunSummary
             TimesPostponed = run.TimesPostponed,
             Phases = PhaseTime.Between([.. starts], ended - began),
             Drain = run.DrainRecord ?? new(),
+            Trial = run.Trial is { IsTried: true } ? run.Trial : null,
             Evidence = run.Evidence,
         };
     }
@@ -122,6 +126,7 @@ public sealed record RunSummary
                 [.. starts.Where(start => start.After is not null).Select(start => (start.First, start.After!.Value))],
                 ended - began),
             Drain = DrainRecord.Parse(words),
+            Trial = Trial.Parse(words),
             Evidence = words.List("evidence"),
         };
     }
@@ -138,6 +143,9 @@ public sealed record RunSummary
             + $" from={CibText.List(From.Take(MostResources))}"
             + $" postponed={TimesPostponed}"
             + $" phases={CibText.Pairs(phases)} why={CibText.Escape(CibText.Clip(Reason, LongestSentence))}";
+        // The next node needs this, so it is no detail.
+        if (Trial is not null)
+            text += $" {Trial.Text(MostResources)}";
         if (!withDetails)
             return text;
         var moved = Drain.Moved.Take(MostResources).Select(move => (move.Resource, move.Node));

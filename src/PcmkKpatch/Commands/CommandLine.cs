@@ -65,6 +65,7 @@ internal static class CommandLine
         CollectCommand.Define(services),
         KeepOffCommand.Define(services),
         EndProbationCommand.Define(services),
+        RestorePatchCommand.Define(services),
         SelfCheckCommand.Define(services),
         new Subcommand(CommandGroup.Internal, "run", "the worker", [], _ => services.RunWorker())
         {

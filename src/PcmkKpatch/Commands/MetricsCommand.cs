@@ -46,7 +46,7 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
         var wanted = FactReader.Try(host.ReadPolicy);
         var running = FactReader.Try(kernel.Read);
         var here = LocalState.Read();
-        var query = FactReader.Try(() => new StatusQuery(cluster(), here, wanted.OrNull())).OrNull();
+        var query = FactReader.Try(() => StatusQuery.Of(cluster(), here, wanted.OrNull())).OrNull();
         return new MetricsView
         {
             Version = ThisProgram.Version,

@@ -60,10 +60,8 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
     /// <param name="asked">The only node to plan; null for all.</param>
     public PlanReport Report(string? asked)
     {
-        var now = ThisHost.Now();
-        var wanted = ports.Host.ReadPolicy();
-        var issues = new List<Issue>();
-        var config = FactReader.Try(snapshot.Config);
+        var (now, wanted) = (ThisHost.Now(), ports.Host.ReadPolicy());
+        var (issues, config) = (new List<Issue>(), FactReader.Try(snapshot.Config));
         var policy = ReadPolicy(config, wanted, issues);
         var last = ports.Journal.ReadLast();
         var view = OrIssue(() => ports.Cluster.Read(), Catalogue.ClusterUnknown, issues) ?? Nothing;
@@ -84,10 +82,11 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         var planner = new NodePlanner(ports, config, policy, Checks, view, purpose);
         var notes = Notes(wanted is not null, policy, view, planner).ToList();
         var planned = PlanNodes(planner, asked, view, notes);
-        var (order, interruptions) = FindOrder(policy, token, view, planner, planned, notes);
+        var (order, interruptions, runs) = FindOrder(policy, token, view, planner, planned, notes);
         var nodes = Sort(planned, order);
         var withReboot = nodes.Exists(node => node.NewKernel is not null);
         var estimate = Run.Estimate(policy, last, withReboot);
+        var trial = FindTrial(view, nodes, runs, policy);
         return PlanSummary.Complete(new PlanReport
         {
             Outcome = "",
@@ -96,10 +95,11 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             AgentStarted = wanted is not null,
             Order = order,
             Interruptions = interruptions,
+            Trial = trial,
             When = PlanSummary.When(policy.Timetable(), estimate, now.Wall),
             EstimatedSeconds = (long)estimate.TotalSeconds,
             EstimatedByHistory = Run.IsComparable(policy, last, withReboot),
-            EstimatedSecondsOfAll = order.Count * (long)(estimate + policy.Pause).TotalSeconds,
+            EstimatedSecondsOfAll = (long)EstimateAll(order.Count, estimate, trial, policy).TotalSeconds,
             Quorum = FactReader.Try(() => QuorumChecks.Describe(ports.Forecast.Votes())).OrNull(),
             Reboots = RebootStatus.Of(view.Nodes),
             Refused = NodePlanner.AtLevel(GateLevel.Refuse, policy.Levels(policy.Drain), issues),
@@ -108,6 +108,18 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             Nodes = nodes,
         });
     }
+
+    // If the histories cannot be read, a trial that is done is planned once more.
+    private PlanTrial? FindTrial(ClusterView view, List<NodePlan> nodes, List<SimulatedRun>? runs, Policy policy)
+    {
+        if (purpose != PlanPurpose.Rollout || view == Nothing)
+            return null;
+        var planner = new TrialPlanner(view, FactReader.Try(ports.Trials.ReadHistories).OrNull() ?? []);
+        return PlanTrial.Of(view, planner, nodes, runs, policy);
+    }
+
+    private static TimeSpan EstimateAll(int nodes, TimeSpan ofOne, PlanTrial? trial, Policy policy) =>
+        (nodes * (ofOne + policy.Pause)) + (trial?.Node is null ? TimeSpan.Zero : policy.Soak);
 
     private static void CheckCluster(Preflight preflight, string? asked, List<Issue> issues)
     {
@@ -157,7 +169,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
     }
 
     // The likely order, and how often it interrupts each service.
-    private (List<string> Order, IReadOnlyList<ServiceInterruptions>? Interruptions) FindOrder(
+    private LikelyRollout FindOrder(
         Policy policy, Token? token, ClusterView view, NodePlanner planner, List<NodePlan> planned, List<string> notes)
     {
         bool? IsDue(NodeView node) => planned.Find(plan => plan.Name == node.Name) is { } plan
@@ -182,14 +194,15 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         var rebooted = due.FindAll(IsRebooted).ConvertAll(node => node.Name);
         var drained = policy.Drain == DrainMode.None ? sorted.FindAll(rebooted.Contains) : sorted;
         if (policy.Drain == DrainMode.None && drained.Count == 0)
-            return (sorted, []);
+            return new(sorted, [], null);
         if (purpose == PlanPurpose.Check || drained.Count == 0)
-            return (sorted, null);
+            return new(sorted, null, null);
         var runs = PlayRollout(view, order, token, drained, notes);
         // A rehearsal shows no notes, so you would not learn that some interruptions are missing.
         var fewestRuns = purpose == PlanPurpose.Rehearsal ? drained.Count : 1;
         var interruptions = runs.Count < fewestRuns ? null : CountInterruptions(runs);
-        return ([.. runs.Select(run => run.Node).Union(sorted)], interruptions);
+        var all = runs.Count < drained.Count ? null : runs;
+        return new([.. runs.Select(run => run.Node).Union(sorted)], interruptions, all);
     }
 
     private static IReadOnlyList<ServiceInterruptions> CountInterruptions(List<SimulatedRun> runs) =>
@@ -293,4 +306,8 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         if (view.Nodes.Any(node => node.Name != view.LocalNode && planner.WhyNot(node) is null))
             yield return "run pcmk-kpatch plan on the other nodes, too: only they can check their kernels and files";
     }
+
+    // The runs are null unless all of them were simulated.
+    private sealed record LikelyRollout(
+        List<string> Order, IReadOnlyList<ServiceInterruptions>? Interruptions, List<SimulatedRun>? Runs);
 }

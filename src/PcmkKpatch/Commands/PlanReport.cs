@@ -30,6 +30,9 @@ internal sealed record PlanReport
     /// </summary>
     public required IReadOnlyList<ServiceInterruptions>? Interruptions { get; init; }
 
+    /// <summary>Whether and where the patch is tried under load; null if the cluster does not answer.</summary>
+    public PlanTrial? Trial { get; init; }
+
     public required PlanTime When { get; init; }
 
     /// <summary>How long the run of one node takes.</summary>
@@ -155,6 +158,8 @@ internal static class PlanText
             var services => $"{Count(services.Sum(service => service.Times))}: {string.Join(", ", services)}",
         });
 
+        if (report.Trial is { } trial)
+            Print("Trial", trial.Summary);
         Print("When", report.When.Summary);
         var source = report.EstimatedByHistory ? "as this node's last good run" : "estimated from the parameters";
         var nodes = report.Order.Count;

@@ -58,10 +58,9 @@ internal static class EndProbationCommand
     // because that boot did not end with an orderly shutdown.
     private static int Execute(ThisHost host)
     {
-        var store = new ProbationStore();
-        if (store.Read() is { } probation && probation.Boot == host.BootId
+        if (new ProbationStore().Read() is { } probation && probation.Boot == host.BootId
             && (probation.EndsAt is not null || !(File.Exists(Paths.Journal) || WorkerLock.IsHeld())))
-            store.Clear();
+            Files.Delete(Paths.Probation);
         return Exit.NothingToDo;
     }
 }

@@ -120,7 +120,7 @@ internal static class SelfCheck
 /// <summary>
 /// pcmk-kpatch self-check: finds what takes too long for the agent, and has it published. The agent starts it, so that
 /// "check" and "status" cover all nodes from one of them. It also keeps patches that crashed other nodes from being
-/// loaded at boot.
+/// loaded at boot, and copies the patch in force.
 /// </summary>
 internal static class SelfCheckCommand
 {
@@ -140,6 +140,9 @@ internal static class SelfCheckCommand
             Terminal.Warn(failure);
         if (ports.Host.ReadPolicy() is not { } policy)
             return Exit.NothingToDo;
+        if (policy.Persist != Persist.No
+            && Attempt.Run(() => new PatchKeeper(ports).KeepPatchesInForce(policy, ports.Kernel.Read())) is { } notKept)
+            Terminal.Warn($"the patch in force could not be copied: {notKept}");
         var next = SelfCheck.ReadNextView(ports, policy);
         var facts = ReadFacts(ports, policy, next);
         facts.Write();

@@ -22,9 +22,39 @@ internal sealed class StatusDiagnosis(StatusQuery query)
     private Issue? Agent => query.Cluster.AgentIssue;
 
     public Advice Explain() =>
-        AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
+        AboutOutage() ?? AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
             ?? AboutThisNode() ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutBlockedNode() ?? AboutPostponedRun()
             ?? Idle();
+
+    // A parked node has a text of its own, which also says why it is parked.
+    private Advice? AboutOutage()
+    {
+        if (query.Outage.OrNull() is not { } outage || (outage.IsNodeNeeded && Token?.State == TokenState.Parked))
+            return null;
+        var (node, services) = (outage.Node, string.Join(", ", outage.Services));
+        if (!outage.IsNodeNeeded)
+        {
+            return new(
+                $"{services} is down: the drain of {node} has stopped it, and the cluster does not manage it now",
+                HowToManage(outage));
+        }
+
+        var whatToDo = Token?.IsHeldOn(node) == true
+            ? $"{node} returns by itself, unless its kernel is being changed. If it does not: pcs node unstandby {node}"
+            : $"end the standby: pcs node unstandby {node}";
+        return new($"{services} is down, and only starts if the standby of {node} ends", whatToDo);
+    }
+
+    private string HowToManage(RunOutage outage)
+    {
+        if (View.Maintenance)
+            return "end the maintenance mode: pcs property set maintenance-mode=false";
+        var nodes = View.Nodes.Where(node => node.Maintenance).Select(node => node.Name).ToList();
+        var resources = outage.Services.Select(one => one.Service.Split(':')[0]).Distinct();
+        return nodes.Count > 0
+            ? $"end the maintenance mode: pcs node unmaintenance {string.Join(' ', nodes)}"
+            : $"let the cluster manage it again: pcs resource manage {string.Join(' ', resources)}";
+    }
 
     private Advice Idle()
     {
@@ -201,6 +231,12 @@ internal sealed class StatusDiagnosis(StatusQuery query)
         var here = NodeState.Parse((node == View.LocalNode ? query.Here.ActionRequired : null) ?? "");
         if (here.RunPhase == Phase.Parked && NodeState.SplitRemedy(here.Text) is (var why, { } whatToDo))
             return new($"{node} is parked: {why}", whatToDo);
+        if (query.Outage.OrNull() is { IsNodeNeeded: true } outage)
+        {
+            var services = string.Join(", ", outage.Services);
+            return new($"{node} is parked: {NodeState.Outage}: {services}", $"run on {node}: pcmk-kpatch abort");
+        }
+
         if (NodeState.Parse(holder.State).Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
             return new($"{node} is parked: {NodeState.Outage}", $"run on {node}: pcmk-kpatch abort");
         var remedy = Catalogue.TokenParked.With(node, token.Since, token.Reason).Remedy;
@@ -212,6 +248,11 @@ internal sealed class StatusDiagnosis(StatusQuery query)
         var isHere = token.Node == View.LocalNode;
         if (isHere && AboutRequiredAction() is { } advice)
             return advice;
+        var state = NodeState.Parse(holder.State);
+        if (state.IsRunBlocked)
+            return new($"{token.Node}: {WhyOf(state)}", $"see the details: run pcmk-kpatch status on {token.Node}");
+        if (query.Outage.Unknown is { } unknown)
+            return new($"a service is down, and it may need {token.Node}: {unknown}", "see what is down: pcs status");
         var doing = token.IsRehearsal ? "is in a rehearsal" : "is being patched";
         if (query.TokenIsOld)
         {
@@ -222,9 +263,13 @@ internal sealed class StatusDiagnosis(StatusQuery query)
                     : $"see what its worker waits for: run pcmk-kpatch status on {token.Node}");
         }
 
-        return NodeState.Parse(holder.State).RunPhase == Phase.Pause
-            ? new($"{token.Node} is patched and in its pause; it has had the token since {token.Since}", null)
-            : new($"{token.Node} {doing} (since {token.Since})", null);
+        var summary = state.RunPhase switch
+        {
+            Phase.Pause => $"{token.Node} is patched and in its pause; it has had the token since {token.Since}",
+            Phase.Trial when state.Text.Length > 0 => $"{token.Node} is not patched yet: {WhyOf(state)}",
+            _ => $"{token.Node} {doing} (since {token.Since})",
+        };
+        return new(summary, null);
     }
 
     private Advice? AboutReboot(Token token, NodeView? holder)

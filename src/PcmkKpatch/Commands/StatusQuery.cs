@@ -8,8 +8,18 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     public static Func<StatusQuery> Begin(IHost host)
     {
         var cluster = ClusterQuery.Begin(() => host.Node);
-        return () => new StatusQuery(cluster(), LocalState.Read(), host.ReadPolicy());
+        return () => Of(cluster(), LocalState.Read(), host.ReadPolicy());
     }
+
+    /// <summary>If a service is down, this also asks why.</summary>
+    public static StatusQuery Of(ClusterQuery cluster, LocalState here, Policy? wanted)
+    {
+        var query = new StatusQuery(cluster, here, wanted);
+        return query with { Outage = FactReader.Try(() => OutageQuery.Read(cluster, query.Policy, here.Journal.Run)) };
+    }
+
+    /// <summary>The services that are down because of a run; null if there are none.</summary>
+    public Fact<RunOutage?> Outage { get; init; } = Fact.Known<RunOutage?>(null);
 
     /// <summary>This node is in the standby of a run.</summary>
     public bool InOurStandby => Cluster.InOurStandby.Contains(Cluster.View.LocalNode);

@@ -51,6 +51,7 @@ internal static class ReportPage
         {Fact("Ended", TimeText.Utc(rollout.Ended))}
         {Fact("Took", ReportWords.Time(rollout.Seconds))}
         {Fact("Down", ReportWords.Interruptions(rollout) is { } down ? Html.Text(down) : null)}
+        {Fact("Tried", ReportWords.Trials(rollout) is { } tried ? Html.Text(tried) : null)}
         {Fact("Started by", rollout.StartedBy.Count > 0 ? Html.Names(rollout.StartedBy) : null)}
         {string.Concat(rollout.Patches.Select(Patch))}</dl>
         <h3>Timeline</h3>

@@ -49,6 +49,9 @@ internal sealed record ReportedRollout
     /// <summary>The interruptions of each service, as far as they are known. The most frequent come first.</summary>
     public required IReadOnlyList<ServiceDowntime> Interruptions { get; init; }
 
+    /// <summary>The trials under load that it has passed: usually one, or none if that was not possible.</summary>
+    public IReadOnlyList<ReportedTrial> Trials => [.. Runs.Select(run => run.Trial).OfType<ReportedTrial>()];
+
     /// <summary>Who started its runs.</summary>
     public required IReadOnlyList<string> StartedBy { get; init; }
 
@@ -75,6 +78,16 @@ internal sealed record ServiceDowntime(string Service, int Times, double Seconds
 /// <param name="AwaySeconds">How long it was in standby in all of them; null if that is unknown.</param>
 /// <param name="Now">The state of the node now, if no run of it has ended; otherwise null.</param>
 internal sealed record ReportedNode(string Name, string? Word, double Seconds, double? AwaySeconds, string? Now);
+
+/// <param name="Node">The patched node.</param>
+/// <param name="Kernel">Its kernel.</param>
+/// <param name="Patch">Its patch; null if only the kernel was tried.</param>
+/// <param name="Services">What it has carried for soak, before another node got the same.</param>
+internal sealed record ReportedTrial(string Node, string Kernel, string? Patch, IReadOnlyList<string> Services)
+{
+    public override string ToString() =>
+        $"{new TrialSubject(Kernel, Patch)} on {Node}, with {string.Join(", ", Services)}";
+}
 
 /// <param name="Name">The phase.</param>
 /// <param name="Began">When it began, by the clock of its node.</param>
@@ -131,6 +144,9 @@ internal sealed record ReportedRun
 
     public required IReadOnlyList<ReportedPhase> Phases { get; init; }
 
+    /// <summary>The trial under load for which it has waited; null if there was none, or if it failed.</summary>
+    public ReportedTrial? Trial { get; init; }
+
     /// <summary>The resources that the drain moved, and their new nodes.</summary>
     public required IReadOnlyList<ResourcePlacement> Moved { get; init; }
 
@@ -174,6 +190,9 @@ internal sealed record ReportedRun
         TimesPostponed = run.Summary.TimesPostponed,
         Phases = [.. run.Phases.Select(phase => new ReportedPhase(
             phase.Name, (run.Summary.Began + phase.After).UtcDateTime, phase.Took.TotalSeconds))],
+        Trial = run.Summary.Trial is { } trial
+            ? new(trial.Node, trial.Subject.Kernel, trial.Subject.Patch, trial.Services)
+            : null,
         Moved = run.Summary.Drain.Moved,
         DownSeconds = ToSeconds(run.Summary.Drain.Downtimes),
         ReturnDownSeconds = ToSeconds(run.Summary.Drain.ReturnDowntimes),
@@ -220,6 +239,7 @@ internal static class ReportText
         line("Began", TimeText.Utc(rollout.Began));
         line("Took", ReportWords.Time(rollout.Seconds));
         line("Down", ReportWords.Interruptions(rollout));
+        line("Tried", ReportWords.Trials(rollout));
         line("By", List(rollout.StartedBy));
         foreach (var patch in rollout.Patches)
         {
@@ -288,6 +308,10 @@ internal static class ReportWords
         var count = PlanText.Count(services.Sum(service => service.Times));
         return services.Count == 0 ? null : $"{count}: {string.Join(", ", services)}";
     }
+
+    /// <summary>With which services the patch was tried under load; null if no trial is known.</summary>
+    public static string? Trials(ReportedRollout rollout) =>
+        rollout.Trials.Count == 0 ? null : string.Join("; ", rollout.Trials);
 
     /// <summary>Where a resource went, and how long it was down if that is known.</summary>
     public static string Moved(ReportedRun run, ResourcePlacement move) =>

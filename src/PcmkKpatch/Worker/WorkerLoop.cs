@@ -27,6 +27,8 @@ internal sealed class WorkerLoop
     private int _failures;
     private StepResult? _unpublished;
     private bool _historyPublished;
+    private bool _isTrialExpected;
+    private bool _isFailurePublished;
     private string? _publishedProgress;
     private Task<string?>? _earlierProgress;
 
@@ -72,6 +74,7 @@ internal sealed class WorkerLoop
         File.Delete(Paths.Progress);
         // You may have allowed a patch on another node since.
         Try(() => CibQuarantines.Update(_ports.Host));
+        Try(ReportPatchNotRestored);
 
         while (!stop.IsCancellationRequested)
         {
@@ -87,7 +90,7 @@ internal sealed class WorkerLoop
             if (Step() is not { } wait)
             {
                 PublishAfterTheEnd(stop.Token.WaitHandle);
-                if (!IsNeededAgain())
+                if (!_isTrialExpected && !IsNeededAgain())
                     return 0;
                 continue;
             }
@@ -114,6 +117,15 @@ internal sealed class WorkerLoop
                 || ReadLastStart() != _lastStart)
                 return;
         }
+    }
+
+    private void ReportPatchNotRestored()
+    {
+        var keeper = new PatchKeeper(_ports);
+        if (keeper.FindFailure(_ports.Host.NameOfNode) is not { } failure)
+            return;
+        _reporter.Announce(failure);
+        keeper.ForgetFailure();
     }
 
     // If this fails, the next boot takes the shutdown for a crash.
@@ -148,6 +160,7 @@ internal sealed class WorkerLoop
         {
             var began = Environment.TickCount64;
             _lastStart = ReadLastStart();
+            _isTrialExpected = false;
             var isByHand = _ports.Host.IsDebugStart;
             var step = Tick();
             _failures = 0;
@@ -168,6 +181,7 @@ internal sealed class WorkerLoop
                 return null;
             }
 
+            _isTrialExpected = step.IsTrialExpected;
             return step.After is { } wait ? WaitLongerIfSlow(wait, Environment.TickCount64 - began) : null;
         }
         catch (Exception e) when (IsToolFailure(e))
@@ -179,8 +193,8 @@ internal sealed class WorkerLoop
             var pause = TimeSpan.FromSeconds(Math.Min(s_longestPause.TotalSeconds, Math.Pow(2, _failures++)));
             var isReported = _failures >= FailuresUntilNotice;
             _reporter.ReportFailure(e, pause, notify: isReported);
-            if (e is ToolFailedException failure)
-                Try(() => PublishFailure(failure, isReported));
+            var failure = e as ToolFailedException ?? new ToolFailedException("a file", null, e.Message);
+            Try(() => PublishFailure(failure, isReported));
             return pause;
         }
     }
@@ -272,11 +286,21 @@ internal sealed class WorkerLoop
         _historyPublished = true;
     }
 
-    // Other nodes wait until this one has published something.
+    // Other nodes wait until this one has published something. In a run, they would show its last progress forever.
     private void PublishFailure(ToolFailedException failure, bool isReported)
     {
-        if (_ports.Journal.Read().Run is null or { Phase: Phase.Acquire } && _ports.Host.ReadPolicy() is not null)
+        if (_ports.Journal.Read().Run is { Phase: not Phase.Acquire } run)
+        {
+            _earlierProgress?.Await();
+            _publishedProgress = null;
+            _isFailurePublished = true;
+            var progress = NodeState.OfFailure(run, failure, isReported);
+            NodeAttributes.PublishPrivately(AttributeNames.Progress, progress.ToAttribute());
+        }
+        else if (_ports.Host.ReadPolicy() is not null)
+        {
             PublishAllIfIdle(NodeState.OfFailure(failure, isReported));
+        }
     }
 
     // Each change delays the services that are moving. So a run only publishes its phases, and those at the right
@@ -318,7 +342,7 @@ internal sealed class WorkerLoop
         var mayTakeLong = isNewPhase && step.Run is { Phase: Phase.Gate or Phase.Install or Phase.Load }
             or { Phase: Phase.Confirm, Policy.HealthCheck: not null };
         var progress = step.Progress?.ToString() ?? "";
-        if ((step.After < s_shortestVisible && !mayTakeLong) || progress == _publishedProgress)
+        if ((step.After < s_shortestVisible && !mayTakeLong && !_isFailurePublished) || progress == _publishedProgress)
             return;
         void Publish() => NodeAttributes.PublishPrivately(AttributeNames.Progress, progress);
         // An older text must not arrive later.
@@ -328,7 +352,7 @@ internal sealed class WorkerLoop
             _earlierProgress = BackgroundQuery.Start(() => Attempt.Run(Publish));
         else
             Publish();
-        _publishedProgress = progress;
+        (_publishedProgress, _isFailurePublished) = (progress, false);
     }
 
     // The agent takes the lock for a moment when it checks whether a worker is alive. So try several times.

@@ -48,6 +48,13 @@ internal sealed class WorkerReporter(IHost host, ProbationStore probation, ILogg
         Notify([]);
     }
 
+    /// <summary>Logs a notice that belongs to no step, and sends it.</summary>
+    public void Announce(Notice notice)
+    {
+        Log(notice);
+        Notify([notice]);
+    }
+
     /// <summary>Reports that you stopped the worker during its run, and that nothing starts it again.</summary>
     public void ReportStop() => RequireAction(
         Event.ActionRequired,
@@ -172,8 +179,7 @@ internal sealed class WorkerReporter(IHost host, ProbationStore probation, ILogg
         ActionRequiredFile.Write(why);
         if (NoticeLog.WasSent(notice) || _unsent.Contains(notice))
             return;
-        Log(notice);
-        Notify([notice]);
+        Announce(notice);
     }
 
     private void UpdateRequiredAction(StepResult step, List<Notice> notices)

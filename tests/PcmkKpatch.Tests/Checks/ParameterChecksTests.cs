@@ -45,6 +45,7 @@ public sealed class ParameterChecksTests
     [TestCase("trace_ra", null)]
     [TestCase("OCF_CHECK_LEVEL", null)]
     [TestCase("CRM_meta_timeout", null)]
+    [TestCase("max_failures", "warning agent.parameter-former")]
     [TestCase("target-role", "warning agent.meta-misplaced")]
     [TestCase("interleave", "warning agent.meta-misplaced")]
     public void the_names_of_pacemaker_refuse_nothing(string name, string? finding)

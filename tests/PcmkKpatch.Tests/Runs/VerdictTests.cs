@@ -8,6 +8,7 @@ public sealed class VerdictTests
     [TestCase(Verdict.Refused, false, true)]
     [TestCase(Verdict.AgentStopped, false, false)]
     [TestCase(Verdict.DrainFailed, false, true)]
+    [TestCase(Verdict.TrialFailed, true, false)]
     [TestCase(Verdict.InstallFailed, true, false)]
     [TestCase(Verdict.LoadRefused, true, false)]
     [TestCase(Verdict.NotPersisted, true, false)]
@@ -28,5 +29,5 @@ public sealed class VerdictTests
         Assert.That((verdict.Halts(), verdict.DelaysNextRun()), Is.EqualTo((halts, delays)));
 
     [Test]
-    public void every_verdict_is_tested() => Assert.That(Enum.GetValues<Verdict>(), Has.Length.EqualTo(20));
+    public void every_verdict_is_tested() => Assert.That(Enum.GetValues<Verdict>(), Has.Length.EqualTo(21));
 }

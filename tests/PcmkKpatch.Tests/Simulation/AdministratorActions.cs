@@ -17,6 +17,9 @@ internal static class AdministratorActions
         new("agent deleted", (world, _, random) =>
             ForAWhile(world, random, () => world.Admin.Delete(SimResources.Agent))),
         new("resource deleted", (world, _, random) => ForAWhile(world, random, () => world.Admin.Delete("app"))),
+        new("resource enabled that only one node may run", EnableOnOneNode),
+        new("resource unmanaged", (world, _, random) => ForAWhile(world, random, () => world.Admin.Unmanage("app"))),
+        new("database demoted and promoted", DemoteAndPromote),
         new("parameters changed", ChangeParameters),
         new("abort", (world, _, random) => world.Admin.Abort(random.NodeOf(world))),
         new("resume", (world, _, _) => world.Admin.Resume()),
@@ -53,6 +56,20 @@ internal static class AdministratorActions
             world.Admin.TransientStandbyOn(node);
             node.After(lasts, () => world.Admin.TransientStandbyOff(node));
         });
+    }
+
+    private static void EnableOnOneNode(World world, PortCall call, Random random)
+    {
+        world.Admin.Disable("vip");
+        world.Admin.Pin("vip", call.Node);
+        world.After(random.Seconds(1, 20), () => world.Admin.Enable("vip"));
+        world.After(random.Seconds(20, 90), world.Admin.UndoConfiguration);
+    }
+
+    private static void DemoteAndPromote(World world, PortCall call, Random random)
+    {
+        world.Admin.Demote("db");
+        world.After(random.Seconds(1, 60), () => world.Admin.Promote("db"));
     }
 
     private static void Hold(World world, PortCall call, Random random)

@@ -40,6 +40,10 @@ internal sealed record CibConfiguration
     /// <summary>The texts of the quarantines. The key has the node and the build id.</summary>
     public ImmutableDictionary<string, string> Quarantines { get; init; } = ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>The last runs of each node.</summary>
+    public ImmutableDictionary<string, NodeHistory> Histories { get; init; } =
+        ImmutableDictionary<string, NodeHistory>.Empty;
+
     /// <summary>The text of the requested rehearsal, or null.</summary>
     public string? Rehearsal { get; init; }
 
@@ -113,6 +117,10 @@ internal sealed class Cib
     public bool IsTicketGranted { get; set; }
 
     public void SetToken(string? text) => Configuration = _configuration with { Token = text };
+
+    /// <summary>This is a part of the change that releases the token, so it has no epoch of its own.</summary>
+    public void AddToLastChange(NodeHistory history) =>
+        _configuration = _configuration with { Histories = _configuration.Histories.SetItem(history.Node, history) };
 
     public void SetQuarantine(string key, string? text) => Configuration = _configuration with
     {

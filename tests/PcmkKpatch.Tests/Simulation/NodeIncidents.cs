@@ -17,6 +17,7 @@ internal static class NodeIncidents
         new("patch disabled by hand", TurnedBack),
         new("patch loaded by hand", LoadedByHand),
         new("new patch installed", (world, _, random) => random.NodeOf(world).Disk.Installed = SimDisk.Patch(2)),
+        new("package upgraded", (_, call, _) => call.Node.Disk.UpgradePackage(SimDisk.Patch(2))),
         new("patch file removed", PatchRemoved),
         new("disk fills up", DiskFills),
     ];

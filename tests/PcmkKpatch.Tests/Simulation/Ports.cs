@@ -17,7 +17,9 @@ internal sealed partial class SimPorts(World world, SimNode node)
         IJournal,
         IHost,
         IRehearsalStore,
-        ILockspaces
+        ILockspaces,
+        ITrials,
+        IPatchCopies
 {
     private int _runs;
     private TimeSpan _nextRestore;
@@ -26,7 +28,8 @@ internal sealed partial class SimPorts(World world, SimNode node)
     {
         var ports = new SimPorts(world, node);
         return new NodePorts(
-            ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports);
+            ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports,
+            ports);
     }
 
     string IHost.BootId => node.BootId;
@@ -82,6 +85,21 @@ internal sealed partial class SimPorts(World world, SimNode node)
         Call("Token.Read", () => world.Cluster.CibOf(node) is { Token: not null } cib ? cib.ParsedToken : null);
 
     bool ITokenStore.Swap(Token? from, Token? to) => Call("Token.Swap", () => world.Cluster.SwapToken(node, from, to));
+
+    bool ITokenStore.Release(Token? from, Token? to, Run ended) => Call("Token.Swap", () =>
+    {
+        if (!world.Cluster.SwapToken(node, from, to))
+            return false;
+        if (ended.Rehearsal is null && from is not null && to is not null)
+            world.Cluster.PublishHistory(node, ended);
+        return true;
+    });
+
+    IReadOnlyCollection<string> IHoldStore.ReadLastKnownQuarantines() =>
+        [.. node.CibSeenOnDisk?.Quarantines.Select(one => one.Build) ?? []];
+
+    void IHoldStore.Quarantine(Quarantine quarantine) =>
+        Call("Holds.Quarantine", () => world.Cluster.Publish(node, quarantine));
 
     HoldsView IHoldStore.ReadAll() => Call("Holds.Read", () =>
     {
@@ -156,6 +174,12 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     LoadAnswer IKernel.Load(PatchModule module, Loader loader) => Call("Kernel.Load", () =>
     {
+        if (node.IsBooting)
+        {
+            world.Laws.LoadedAtBoot(node, module);
+            return node.Kernel.LoadFormer(module);
+        }
+
         world.Laws.Loading(node, module);
         return node.Kernel.Load(module);
     });
@@ -193,58 +217,6 @@ internal sealed partial class SimPorts(World world, SimNode node)
         return mustEnd?.Invoke() == true ? "simulated: the node must return to service" : node.InstallPackage();
     });
 
-    BootView IBootStore.Read(PatchModule module) => Call("Boot.Read", () => node.Disk.Boot.Read(module));
-
-    string? IBootStore.Stage(PatchModule module) => Words("Boot.Stage", () => node.Disk.Boot.Stage(module));
-
-    string? IBootStore.Remove(string path) => Words("Boot.Remove", () => node.Disk.Boot.Remove(path));
-
-    string? IBootStore.RemoveBuilds(IReadOnlyCollection<string> builds) => Words("Boot.RemoveBuilds", () =>
-    {
-        node.Disk.Boot.RemoveBuilds(builds);
-        return null;
-    });
-
-    string? IBootStore.RestoreBuilds(IReadOnlyCollection<string> except) => Words("Boot.RestoreBuilds", () =>
-    {
-        node.Disk.Boot.RestoreBuilds(except);
-        return null;
-    });
-
-    string? IBootStore.Commit(PatchModule module) => Words("Boot.Commit", () =>
-    {
-        if (node.Disk.Boot.Commit(module) is { } failure)
-            return failure;
-        world.Laws.Persisted(node, module);
-        return null;
-    });
-
-    string? IBootStore.Enable() => Words("Boot.Enable", node.Disk.Boot.Enable);
-
-    PatchProbation? IProbationStore.Read() => Call("Probation.Read", () => node.Disk.Probation);
-
-    void IProbationStore.Start(PatchProbation probation) =>
-        Call("Probation.Start", () => node.Disk.Probation = probation);
-
-    void IProbationStore.SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime) =>
-        Call("Probation.SetEnd", () =>
-        {
-            node.Disk.Probation = probation with { EndsAt = uptime + duration };
-            world.Laws.OnProbation(node, world.Now + duration);
-            node.After(duration, () => node.Disk.EndProbation(probation.Boot));
-        });
-
-    void IProbationStore.Clear() => Call("Probation.Clear", () => node.Disk.Probation = null);
-
-    void IProbationStore.Quarantine(PatchProbation probation) => Call("Probation.Quarantine", () =>
-    {
-        if (!node.Disk.Quarantined.Contains(probation.BuildId))
-            node.Disk.Quarantined.Add(probation.BuildId);
-    });
-
-    IReadOnlyCollection<string> IProbationStore.ReadQuarantined() =>
-        Call("Probation.ReadQuarantined", () => node.Disk.Quarantined.ToArray());
-
     JournalEntry IJournal.Read() =>
         Call("Journal.Read", () => new JournalEntry(node.Disk.Journal, node.Disk.Damaged ? "damaged" : null));
 
@@ -264,9 +236,18 @@ internal sealed partial class SimPorts(World world, SimNode node)
     {
         world.Laws.Closing(node, run);
         if (run is { Rehearsal: null })
+        {
             node.Disk.Last = run;
+            // Of several runs in a row that were postponed, only the last one is kept.
+            if (node.Disk.History is [var last, ..] && (last.Id == run.Id || (last.DelaysNextRun && run.DelaysNextRun)))
+                node.Disk.History.RemoveAt(0);
+            node.Disk.History.Insert(0, run);
+        }
         else if (run is not null && RehearsalNotes.IsCompleted(run))
+        {
             node.Disk.Rehearsed = RehearsalNotes.Keep(node.Disk.Rehearsed, run);
+        }
+
         node.Disk.Journal = null;
         node.Disk.JournalCapacity = 0;
         node.Disk.Damaged = false;

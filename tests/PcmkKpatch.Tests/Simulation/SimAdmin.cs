@@ -118,7 +118,7 @@ internal sealed class SimAdmin(World world)
                 });
 
     /// <summary>
-    /// Restores the first configuration, except for the token, standby, quarantines and a requested rehearsal.
+    /// Restores the first configuration, except for standby and for what the program has written.
     /// </summary>
     public void UndoConfiguration() => Configure("undoes what was changed", c => new CibConfiguration
     {
@@ -126,6 +126,7 @@ internal sealed class SimAdmin(World world)
         Standby = c.Standby,
         Quarantines = c.Quarantines,
         Rehearsal = c.Rehearsal,
+        Histories = c.Histories,
     });
 
     /// <summary>

@@ -60,7 +60,8 @@ internal sealed class SimAgent(World world, SimNode node)
         node.Wanted = world.Policy;
         PublishUnlessWorking();
         var isInterrupted = node.Disk is { Journal: not null } or { Damaged: true } or { Probation.EndsAt: null };
-        if (node.IsAnythingDue() || isInterrupted || IsTokenLeftBehind() || IsRehearsalRequested())
+        if (node.IsAnythingDue() || isInterrupted || IsTokenLeftBehind() || IsRehearsalRequested()
+            || node.Disk.Probation?.EndsAt <= world.MomentOn(node).Uptime || IsAskedForTrial())
             node.Worker.Start();
         if (_selfCheckDue <= world.Now)
         {
@@ -78,6 +79,12 @@ internal sealed class SimAgent(World world, SimNode node)
     }
 
     private bool IsTokenLeftBehind() => node.CibSeenOnDisk?.ParsedToken.IsHeldOn(node.Name) == true;
+
+    private bool IsAskedForTrial() =>
+        node.CibSeenOnDisk?.ParsedToken is { State: TokenState.Held } token
+        && TrialWatch.MayBeAsked(world.Policy, node.Kernel.View())
+        && node.Partition!.Members.ToDictionary(member => member.Name, member => member.TrialMessage) is var messages
+        && TrialQuestion.Find(node.Name, token, messages) is not null;
 
     private bool IsRehearsalRequested() =>
         node.CibSeenOnDisk?.ParsedRequest is { } request

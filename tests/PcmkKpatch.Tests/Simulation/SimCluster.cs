@@ -4,7 +4,7 @@ namespace PcmkKpatch.Tests.Simulation;
 /// The cluster software on all nodes, as its tools show it: CIB, attributes and transitions. Membership is in <see
 /// cref="SimMembership"/>.
 /// </summary>
-internal sealed class SimCluster
+internal sealed partial class SimCluster
 {
     private readonly World _world;
     private readonly Dictionary<SimNode, (long Version, ClusterView View)> _views = [];
@@ -221,51 +221,6 @@ internal sealed class SimCluster
         return true;
     }
 
-    /// <summary>
-    /// The node publishes which patches crashed it, and forgets those that an administrator has cleared.
-    /// </summary>
-    public void UpdateQuarantines(SimNode node)
-    {
-        if (node.Partition is null || FindWhyNoWrite(node) is not null)
-            return;
-        foreach (var build in node.Disk.Quarantined.ToList())
-        {
-            var key = $"{node} {build}";
-            var text = (node.CibBeforeJoin ?? node.Partition.Cib).Configuration.Quarantines.GetValueOrDefault(key);
-            if (text is null)
-            {
-                Publish(node, new Quarantine(node.Name, node.BootId, build, build, _world.MomentOn(node).Wall));
-            }
-            else if (text == Quarantine.Cleared)
-            {
-                BeginWrite(node, "cibadmin");
-                node.Disk.Quarantined.Remove(build);
-                WriteOn(node, cib => cib.SetQuarantine(key, null));
-            }
-        }
-    }
-
-    /// <summary>The program on this node writes a quarantine, unless it is there.</summary>
-    public void Publish(SimNode node, Quarantine quarantine)
-    {
-        var key = $"{quarantine.Node} {quarantine.Build}";
-        var partition = BeginWrite(node, "cibadmin");
-        if (!(node.CibBeforeJoin ?? partition.Cib).Configuration.Quarantines.ContainsKey(key))
-            WriteOn(node, cib => cib.SetQuarantine(key, quarantine.Text));
-    }
-
-    /// <summary>The node forgets all patches that crashed it, and so does the CIB.</summary>
-    public void ClearQuarantines(SimNode node)
-    {
-        node.Disk.Quarantined.Clear();
-        foreach (var partition in Partitions.ToList())
-        {
-            var keys = partition.Cib.Configuration.Quarantines.Keys;
-            foreach (var key in keys.Where(key => key.StartsWith($"{node} ", StringComparison.Ordinal)).ToList())
-                Write(partition, cib => cib.SetQuarantine(key, null));
-        }
-    }
-
     /// <summary>The controller of a node died, so the DC deletes the node's attributes from the CIB.</summary>
     public void LoseAttributes(SimNode node)
     {
@@ -368,6 +323,7 @@ internal sealed class SimCluster
         [AttributeNames.Reboot] = node.RebootText ?? "",
         [AttributeNames.Patch] = node.PatchAttribute ?? "",
         [AttributeNames.Since] = node.PatchAttribute is null ? "" : node.Disk.FirstSeen.Text,
+        [AttributeNames.Product] = node.IsOldVersion ? "0.1.0" : "",
         [AttributeNames.Rehearsal] = node.RehearsedAttribute ?? "",
     };
 

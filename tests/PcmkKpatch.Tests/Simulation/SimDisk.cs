@@ -3,6 +3,8 @@ namespace PcmkKpatch.Tests.Simulation;
 /// <summary>What a node has on its disk.</summary>
 internal sealed class SimDisk
 {
+    private const string CopyFolder = "/copies";
+
     // The files that keep kpatch.service from starting, as our drop-in names them.
     private static readonly string[] s_preventing =
     [
@@ -20,6 +22,9 @@ internal sealed class SimDisk
     public int JournalCapacity { get; set; }
 
     public Run? Last { get; set; }
+
+    /// <summary>The runs that have ended, the newest first.</summary>
+    public List<Run> History { get; } = [];
 
     /// <summary>The rehearsals of this node. The last one comes first.</summary>
     public IReadOnlyList<Run> Rehearsed { get; set; } = [];
@@ -53,11 +58,46 @@ internal sealed class SimDisk
 
     public SimBoot Boot { get; } = new();
 
+    /// <summary>The program's own copies of patches, by their build ids.</summary>
+    public Dictionary<string, PatchModule> Copies { get; } = [];
+
+    public Fallback? Fallback { get; set; }
+
+    /// <summary>All patch files, except for the program's own copies.</summary>
+    public IEnumerable<PatchModule> Files => new[] { Installed, InstalledForNewer }.OfType<PatchModule>()
+        .Where(module => module.Package is null).Concat(Boot.Modules);
+
+    public bool HasFile(PatchModule module) =>
+        Files.Concat(Copies.Values).Any(file => file.Path == module.Path && file.IsBuild(module.BuildId));
+
+    public bool Keep(PatchModule module)
+    {
+        if (HasFile(module))
+            Copies[module.BuildId] = CopyOf(module);
+        return HasFile(module);
+    }
+
+    public static PatchModule CopyOf(PatchModule file) => file with { Path = CopyFolder + file.Path, Package = null };
+
+    public static PatchModule OriginalOf(PatchModule copy) => copy with { Path = copy.Path.Replace(CopyFolder, "") };
+
+    /// <summary>
+    /// The vendor's next package is installed without being loaded. The scriptlet of the old one removes its patch,
+    /// also from what is loaded at boot.
+    /// </summary>
+    public void UpgradePackage(PatchModule next)
+    {
+        Boot.Modules.RemoveAll(module => module.Path == Installed?.Path);
+        Installed = next;
+    }
+
     /// <summary>
     /// What the parameter "patch" selects: a path means that file, and anything else means the newest patch.
     /// </summary>
     public PatchChoice Choose(string patch, string release)
     {
+        if (Copies.Values.FirstOrDefault(copy => copy.Path == patch) is { } own)
+            return new PatchChoice.Found(own);
         if (Unusable is { } why)
             return new PatchChoice.Unusable(why);
         var installed = release == SimKernel.Release ? Installed : InstalledForNewer;

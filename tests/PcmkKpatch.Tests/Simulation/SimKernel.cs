@@ -35,6 +35,12 @@ public enum LoadOutcome
     /// <summary>Accepted, but the kernel panics during the probation.</summary>
     PanicLate,
 
+    /// <summary>Accepted, but the kernel panics some time after a service has started on the node.</summary>
+    PanicUnderLoad,
+
+    /// <summary>Accepted, but the kernel reports a warning some time after a service has started on the node.</summary>
+    WarnUnderLoad,
+
     /// <summary>The loader is killed by its timeout, and the load ends later.</summary>
     LandsLate,
 
@@ -59,6 +65,7 @@ internal sealed class SimKernel(World world, SimNode node, string release = SimK
     private readonly List<string> _log = ["Linux version 5.14"];
     private const int RecordsKept = 8;
     private bool _reversalStalls;
+    private (string Patch, LoadOutcome Outcome)? _underLoad;
 
     /// <summary>The release of this kernel.</summary>
     public string Running { get; } = release;
@@ -75,6 +82,8 @@ internal sealed class SimKernel(World world, SimNode node, string release = SimK
     public Issue? Selinux { get; set; }
 
     public bool HasInForce(PatchModule module) => View().HasInForce(module);
+
+    public bool HasInForce(string name) => _patches.Exists(patch => patch.InForce && patch.Name == name);
 
     public bool InTransition => _patches.Any(patch => patch.InTransition);
 
@@ -126,13 +135,41 @@ internal sealed class SimKernel(World world, SimNode node, string release = SimK
         _patches.Add(new LivePatch(module.Name, Enabled: true, InTransition: false, module.BuildId));
     }
 
-    public LoadAnswer Load(PatchModule module)
+    /// <summary>The program loads the patch that the node had before, while it boots.</summary>
+    public LoadAnswer LoadFormer(PatchModule module)
+    {
+        if (node.LoadAtBootOutcome != LoadOutcome.Accept)
+            return Load(module, node.LoadAtBootOutcome);
+        LoadAtBoot(module);
+        return new LoadAnswer("");
+    }
+
+    /// <summary>The cluster has started or promoted a service here. A clone that only waits is no load.</summary>
+    public void ServiceStarts(string resource)
+    {
+        if (_underLoad is not var (name, outcome))
+            return;
+        Later(Timing.ErrorUnderLoad, () =>
+        {
+            if (!node.Running.ContainsKey(resource) || View().Patch(name) is not { InForce: true })
+                return;
+            if (outcome == LoadOutcome.PanicUnderLoad)
+                node.PowerOff("panic under load");
+            else
+                Warn();
+        });
+    }
+
+    public LoadAnswer Load(PatchModule module) => Load(module, node.NextLoad);
+
+    private LoadAnswer Load(PatchModule module, LoadOutcome outcome)
     {
         if (_modules.Contains(module.Name))
             return new LoadAnswer("insmod: File exists");
         if (Selinux is not null)
             return new LoadAnswer("insmod: Permission denied");
-        var outcome = node.NextLoad;
+        if (!node.Disk.HasFile(module))
+            return new LoadAnswer("insmod: No such file or directory");
         switch (outcome)
         {
             case LoadOutcome.Refuse:
@@ -192,6 +229,8 @@ internal sealed class SimKernel(World world, SimNode node, string release = SimK
             Later(Timing.ErrorSoon, Warn);
         if (outcome == LoadOutcome.WarnInSoak)
             Later(Timing.ErrorInSoak, Warn);
+        if (outcome is LoadOutcome.PanicUnderLoad or LoadOutcome.WarnUnderLoad)
+            _underLoad = (module.Name, outcome);
         if (outcome == LoadOutcome.PanicLate)
             Later(Timing.ErrorLate, () => node.PowerOff("panic when all seemed well"));
         if (outcome == LoadOutcome.PanicSoon)

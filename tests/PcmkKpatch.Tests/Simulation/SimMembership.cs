@@ -343,6 +343,7 @@ internal sealed class SimMembership(World world, SimCluster cluster)
         node.PatchesBeforeRestart = node.PatchAttribute;
         node.StateAttribute = node.PatchAttribute = node.RehearsedAttribute = null;
         node.HasLostAttributes = false;
+        node.TrialMessage = "";
         partition.Members.Remove(node);
         partition.Gone = partition.Members.Count == 0;
     }

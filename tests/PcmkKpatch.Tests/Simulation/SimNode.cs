@@ -40,6 +40,12 @@ internal sealed class SimNode
 
     public LoadOutcome NextLoad { get; set; }
 
+    /// <summary>The result if the program loads the node's former patch at boot.</summary>
+    public LoadOutcome LoadAtBootOutcome { get; set; }
+
+    /// <summary>The units run that come before the cluster.</summary>
+    public bool IsBooting { get; private set; }
+
     public bool InstallFails { get; set; }
 
     /// <summary>How long dnf checks what it would install.</summary>
@@ -79,6 +85,9 @@ internal sealed class SimNode
     /// <summary>Its release of Pacemaker is older than that of the other nodes.</summary>
     public bool HasOldPacemaker { get; set; }
 
+    /// <summary>Its pcmk-kpatch is from before trials under load existed, so it never answers.</summary>
+    public bool IsOldVersion { get; set; }
+
     /// <summary>systemd accepts the request to reboot, but does not reboot.</summary>
     public bool RebootHangs { get; set; }
 
@@ -97,6 +106,8 @@ internal sealed class SimNode
 
     // What is in /run. It is gone after a reboot.
     public Policy? Wanted { get; set; }
+
+    public TrialNotes? TrialNotes { get; set; }
 
     /// <summary>An administrator typed "pcmk-kpatch abort". This survives a reboot.</summary>
     public bool IsAbortRequested { get; set; }
@@ -150,6 +161,9 @@ internal sealed class SimNode
     /// <summary>The node attribute with the published state. It is lost when the cluster software stops.</summary>
     public string? StateAttribute { get; set; }
 
+    /// <summary>The private attribute with its question or answer in a trial under load.</summary>
+    public string TrialMessage { get; set; } = "";
+
     /// <summary>The node attribute with the patches in force.</summary>
     public string? PatchAttribute { get; set; }
 
@@ -185,6 +199,7 @@ internal sealed class SimNode
         BootLater(Timing.ManualReset); // Unless it is fenced before.
         Worker.Die();
         Wanted = null;
+        TrialNotes = null;
         Published = null;
         _world.Cluster.Membership.Lost(this);
     }
@@ -263,6 +278,12 @@ internal sealed class SimNode
         }
 
         LoadAtBoot();
+        IsBooting = true;
+        Worker.RestorePatch();
+        IsBooting = false;
+        if (!PoweredOn)
+            return;
+        _world.Laws.HasBooted(this);
         // The unit always starts it at boot, because the journal may have been lost.
         After(Timing.BootUnit, Worker.Start);
         After(Timing.ClusterStart, () =>

@@ -19,7 +19,7 @@ internal sealed record GraphAction(SimNode Node, SimResource Resource, string? R
 /// <summary>
 /// Decides what runs where, one action at a time. A small scheduler, which only has to behave like the real one.
 /// </summary>
-internal sealed class SimResources(World world)
+internal sealed partial class SimResources(World world)
 {
     /// <summary>The clone of our own agent.</summary>
     public const string Agent = "kpatch";
@@ -85,6 +85,14 @@ internal sealed class SimResources(World world)
     /// <summary>The DC waits for the end of an action.</summary>
     public static bool IsPending(string role) => role is Migrating or Stopping;
 
+    /// <summary>A monitor fails with migration-threshold=1: the resource stops, and never starts there again.</summary>
+    public void Fail(SimNode node, string id)
+    {
+        node.Running.Remove(id);
+        node.Partition!.Failed.Add((id, node));
+        world.Cluster.Changed(node.Partition);
+    }
+
     public void StartAll(Partition partition)
     {
         while (Next(partition) is { } action)
@@ -139,7 +147,7 @@ internal sealed class SimResources(World world)
         }
         else
         {
-            node.Running[resource.Id] = role;
+            Run(node, resource, role);
         }
 
         if (resource.Id != Agent)
@@ -148,6 +156,13 @@ internal sealed class SimResources(World world)
             node.Agent.Stop();
         else
             node.Agent.Start();
+    }
+
+    private static void Run(SimNode node, SimResource resource, string role)
+    {
+        node.Running[resource.Id] = role;
+        if (role == "Promoted" || resource is { Kind: ResourceKind.Primitive, Fences: null })
+            node.Kernel.ServiceStarts(resource.Id);
     }
 
     private bool CanMigrate(Partition partition, SimResource resource) =>
@@ -172,36 +187,6 @@ internal sealed class SimResources(World world)
             world.Cluster.Changed(partition);
         });
     }
-
-    private void MissSignal(SimNode node)
-    {
-        node.Running[LockDaemon] = Stopping;
-        var timeout = _stopTimeouts[node] = world.Now + Timing.LockDaemonStop;
-        node.After(Timing.LockDaemonStop, () =>
-        {
-            if (!IsLockDaemonStopping(node) || _stopTimeouts[node] != timeout)
-                return;
-            node.Running[LockDaemon] = "Started";
-            world.Laws.Mark("fenced for a missed signal");
-            if (node.Partition is { } partition)
-                world.Cluster.Membership.StopFailed(partition, node);
-        });
-    }
-
-    /// <summary>A daemon that has missed the signal ends now. If a lockspace is in use, that fences its node.</summary>
-    public void WakeLockDaemon(SimNode node)
-    {
-        world.Laws.Mark("connected to the lock daemon");
-        if (!IsLockDaemonStopping(node) || node.Partition is not { } partition)
-            return;
-        node.Running.Remove(LockDaemon);
-        world.Laws.Mark("lock daemon woken");
-        if (node.MountedByHand.Count > 0)
-            world.Cluster.Membership.StopFailed(partition, node);
-        world.Cluster.Changed(partition);
-    }
-
-    private static bool IsLockDaemonStopping(SimNode node) => node.Running.GetValueOrDefault(LockDaemon) == Stopping;
 
     /// <summary>The DC must still stop something there before the node can leave the cluster.</summary>
     public bool HasToStop(Partition partition, SimNode node) => !partition.Cib.InMaintenance(node.Name)

@@ -38,6 +38,22 @@ internal sealed class SimWorker(World world, SimNode node)
         Wake(Life, Timing.Tick);
     }
 
+    /// <summary>"pcmk-kpatch restore-patch", in a unit of its own that only starts if there is a fallback.</summary>
+    public void RestorePatch()
+    {
+        if (node.Disk.Fallback is null)
+            return;
+        try
+        {
+            var result = new PatchKeeper(Ports).RestoreAtBoot(world.RunDuringCall);
+            world.Trace.Note(world.Now, node.Name, "at boot:", result);
+        }
+        catch (Exception e) when (e is ToolFailedException or WorkerKilledException or NodePoweredOffException)
+        {
+            world.Laws.RestoreFailed(node);
+        }
+    }
+
     /// <summary>systemd stops it, because the node is shut down. If a call hangs, it is killed.</summary>
     public void ShutDown()
     {
@@ -57,15 +73,19 @@ internal sealed class SimWorker(World world, SimNode node)
     /// <summary>"pcmk-kpatch self-check", in a process of its own.</summary>
     public void CheckNode()
     {
-        if (!node.Disk.Boot.HasQuarantined && node.Partition?.Cib.Configuration.Quarantines.IsEmpty != false)
-            return;
         _machine ??= Machine();
         try
         {
             var began = world.Now;
+            var hasQuarantines = node.Disk.Boot.HasQuarantined
+                || node.Partition?.Cib.Configuration.Quarantines.IsEmpty == false;
             // During a slow call, the worker may have persisted the patch.
-            if (_machine.ApplyQuarantine() is null && world.Now == began)
+            if (hasQuarantines && _machine.ApplyQuarantine() is null && world.Now == began)
                 world.Laws.SelfChecked(node);
+            var kernel = node.Kernel.View();
+            if (node.Wanted is { Persist: Persist.Auto } policy
+                && kernel.Patches.Any(patch => !node.Disk.Copies.ContainsKey(patch.BuildId!)))
+                new PatchKeeper(Ports).KeepPatchesInForce(policy, kernel);
         }
         catch (Exception e) when (e is ToolFailedException or WorkerKilledException or NodePoweredOffException)
         {
@@ -98,6 +118,7 @@ internal sealed class SimWorker(World world, SimNode node)
         world.Laws.TickBegins(node);
         try
         {
+            ReportPatchNotRestored();
             var next = _machine.Tick();
             _stepsWithoutWait = next.After == TimeSpan.Zero ? _stepsWithoutWait + 1 : 0;
             Ending.RequireNoBusyLoop(world, node, _stepsWithoutWait);
@@ -109,7 +130,7 @@ internal sealed class SimWorker(World world, SimNode node)
             if (next.After is { } after)
                 Wait(life, world.Now + TimeUntilNextTick(after), node.CibSeenOnDisk?.ParsedToken);
             else if (isPublished)
-                Runs = false;
+                End(life, next);
             else
                 PublishLater(life, next, world.Now + Timing.LongestWaitToPublish);
         }
@@ -135,6 +156,24 @@ internal sealed class SimWorker(World world, SimNode node)
         finally
         {
             InTick = false;
+        }
+    }
+
+    private void End(int life, StepResult last)
+    {
+        if (last.IsTrialExpected)
+            Wake(life, Timing.Tick);
+        else
+            Runs = false;
+    }
+
+    private void ReportPatchNotRestored()
+    {
+        var keeper = new PatchKeeper(Ports);
+        if (node.Disk.Fallback?.Problem is not null && keeper.FindFailure(() => node.Name) is { } failure)
+        {
+            Notices.Add(failure);
+            keeper.ForgetFailure();
         }
     }
 
@@ -183,7 +222,7 @@ internal sealed class SimWorker(World world, SimNode node)
         if (life != Life || !Runs)
             return;
         if (Publish(step) || world.Now > until)
-            Runs = false;
+            End(life, step);
         else
             PublishLater(life, step, until);
     });
@@ -202,6 +241,7 @@ internal sealed class SimWorker(World world, SimNode node)
         return isPublished;
     }
 
-    private RolloutWorker Machine() =>
-        new(world.Options.WrapPorts(SimPorts.Of(world, node), node), () => world.MomentOn(node));
+    private RolloutWorker Machine() => new(Ports, () => world.MomentOn(node));
+
+    private NodePorts Ports => field ??= world.Options.WrapPorts(SimPorts.Of(world, node), node);
 }

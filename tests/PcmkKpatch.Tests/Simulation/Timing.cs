@@ -30,6 +30,7 @@ internal static class Timing
     public static readonly TimeSpan PatchTransition = TimeSpan.FromMilliseconds(1200);
     public static readonly TimeSpan ErrorSoon = TimeSpan.FromMilliseconds(900);
     public static readonly TimeSpan ErrorInSoak = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan ErrorUnderLoad = TimeSpan.FromSeconds(3);
     public static readonly TimeSpan ErrorLate = TimeSpan.FromSeconds(12);
     public static readonly TimeSpan Monitor = TimeSpan.FromSeconds(10);
 

@@ -58,10 +58,9 @@ internal sealed class Transcript(World world) : Law(world)
     public override void TokenTakenAway(Token token) =>
         Line("", $"*** the administrator changes the token of {token.Node}");
 
-    public override void OnProbation(SimNode node, TimeSpan until) =>
-        Line(
-            node.Name,
-            $"          on probation until {until.TotalSeconds:0.0}");
+    public override void OnProbation(SimNode node, TimeSpan until) => Line(
+        node.Name,
+        $"          on probation until {(until == TimeSpan.MaxValue ? "it was tried" : $"{until.TotalSeconds:0.0}")}");
 
     public override void Persisted(SimNode node, PatchModule module) =>
         Line(node.Name, $"          {module.Name} is loaded at boot from now on");

@@ -259,19 +259,6 @@ public sealed class AdministratorTests
     }
 
     [Test]
-    public void a_patch_file_that_was_replaced_during_the_run_is_not_loaded()
-    {
-        var story = Story.PatchingA();
-        story.AtPhase(story.A, Phase.Load, _ => story.A.Disk.Installed = SimDisk.Patch(2));
-
-        story.UntilFirstRunEnded();
-        Assert.That(story.A.Disk.Last?.Verdict, Is.EqualTo(Verdict.Refused));
-        Assert.That(story.A.Disk.Last?.Reason, Does.Contain("patch.changed"));
-
-        story.UntilAllPatched("the next run loads the new one");
-    }
-
-    [Test]
     public void a_second_patch_is_rolled_out_after_the_first_one()
     {
         var story = new Story();

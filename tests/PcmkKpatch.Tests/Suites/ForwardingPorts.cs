@@ -96,6 +96,8 @@ internal class ForwardingBootStore(IBootStore inner) : IBootStore
 
     public virtual string? Remove(string path) => inner.Remove(path);
 
+    public virtual string? SetAside(string path) => inner.SetAside(path);
+
     public virtual string? RemoveBuilds(IReadOnlyCollection<string> builds) => inner.RemoveBuilds(builds);
 
     public virtual string? RestoreBuilds(IReadOnlyCollection<string> except) => inner.RestoreBuilds(except);
@@ -105,14 +107,29 @@ internal class ForwardingBootStore(IBootStore inner) : IBootStore
     public virtual string? Enable() => inner.Enable();
 }
 
+internal class ForwardingCopies(IPatchCopies inner) : IPatchCopies
+{
+    public virtual bool Keep(PatchModule module) => inner.Keep(module);
+
+    public PatchModule? Find(string build) => inner.Find(build);
+
+    public PatchModule? FindInstalled(string build, string release) => inner.FindInstalled(build, release);
+
+    public void DeleteExcept(IReadOnlyCollection<string> builds) => inner.DeleteExcept(builds);
+
+    public Fallback? ReadFallback() => inner.ReadFallback();
+
+    public virtual void WriteFallback(Fallback? fallback) => inner.WriteFallback(fallback);
+}
+
 internal class ForwardingProbation(IProbationStore inner) : IProbationStore
 {
     public virtual PatchProbation? Read() => inner.Read();
 
     public virtual void Start(PatchProbation probation) => inner.Start(probation);
 
-    public virtual void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime) =>
-        inner.SetEnd(probation, duration, uptime);
+    public virtual void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime, bool awaitsTrial) =>
+        inner.SetEnd(probation, duration, uptime, awaitsTrial);
 
     public virtual void Clear() => inner.Clear();
 

@@ -25,20 +25,19 @@ public sealed partial class PlantedMistakeTests
         NotStartedElsewhere,
         nodes: 2);
 
-    // The drain takes nearly all of its time. Then SELinux denies the load until the node returns to service.
+    // The drain takes nearly all of its time. Then another node is in maintenance mode until this one returns.
     [Test]
     public void counting_drain_timeout_twice() => Caught(
         nameof(Ending),
         (_, ports, _) => ports with { Journal = new CountsDrainTimeoutTwice(ports.Journal) },
         story =>
         {
-            var denied = new Issue("kernel.selinux", "denied", "allow it");
             story.World.Cluster.Resources.WillNotStop.Add("db");
             story.World.After(TimeSpan.FromSeconds(170), story.World.Admin.RepairResources);
-            story.OnlyPatch(story.A).AtPhase(story.A, Phase.Load, _ =>
+            story.OnlyPatch(story.A).AtPhase(story.A, Phase.Load, world =>
             {
-                story.A.Kernel.Selinux = denied;
-                story.AtPhase(story.A, Phase.Unstandby, _ => story.A.Kernel.Selinux = null);
+                world.Admin.MaintenanceOn(story.World.Nodes[2]);
+                story.AtPhase(story.A, Phase.Unstandby, _ => world.Admin.UndoConfiguration());
             });
         },
         Timing.Policy with { DrainTimeout = TimeSpan.FromMinutes(3) });

@@ -202,7 +202,7 @@ internal static class PlantedMistakes
 
         public override void Start(PatchProbation probation) => _probation = probation;
 
-        public override void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime) =>
+        public override void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime, bool awaitsTrial) =>
             _probation = probation with { EndsAt = uptime + duration };
 
         public override void Clear() => _probation = null;
@@ -260,7 +260,8 @@ internal static class PlantedMistakes
     /// <summary>Ends the probation of a patch at the end of its run.</summary>
     public sealed class SkipsProbation(IProbationStore inner) : ForwardingProbation(inner)
     {
-        public override void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime) => Clear();
+        public override void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime, bool awaitsTrial) =>
+            Clear();
     }
 
     /// <summary>Leaves an older patch that is loaded at boot.</summary>

@@ -56,7 +56,23 @@ internal static class RandomWorld
         if (more.Next(8) == 0)
             world.Cluster.Resources.MigrationTime = Timing.Policy.DrainTimeout + TimeSpan.FromSeconds(5);
         world.Cluster.Resources.LockDaemonMissesSignal = more.Next(4) == 0;
+        if (more.Next(3) == 0)
+            world.Admin.RequireTicket("vip");
+        if (more.Next(2) == 0)
+            world.Nodes.ForEach(node => DrawFormerPatch(node, more));
         return world;
+    }
+
+    // The node has an earlier patch in force. The package of the next one has removed its file.
+    private static void DrawFormerPatch(SimNode node, Random random)
+    {
+        var former = SimDisk.Patch(0);
+        node.Kernel.LoadAtBoot(former);
+        node.Disk.Boot.Enabled = true;
+        // The node may not have had the time to copy it.
+        if (random.Next(8) != 0)
+            node.Disk.Copies[former.BuildId] = SimDisk.CopyOf(former);
+        node.LoadAtBootOutcome = random.Next(8) == 0 ? LoadOutcome.Refuse : LoadOutcome.Accept;
     }
 
     // A world with the default parameters draws them too, so that everything else in it stays the same.

@@ -36,6 +36,7 @@ public sealed class RandomWorldTests
                 .Select(verdict => $"verdict {verdict}"),
             .. Chaos.All.Append(ClusterIncidents.MaintenanceRestart).Select(kind => $"fault: {kind.Name}"),
             .. Enum.GetNames<DrainMode>().Select(mode => $"load, drained by {mode}"),
+            "booted with its former patch",
             "down without a run",
             "load",
             "live migration cut off",

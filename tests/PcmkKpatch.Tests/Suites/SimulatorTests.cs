@@ -7,6 +7,24 @@ namespace PcmkKpatch.Tests.Suites;
 /// <summary>The simulated world must behave like a real cluster.</summary>
 public sealed class SimulatorTests
 {
+    // The law keeps the program from doing this. Here, a tool of the administrator does it.
+    [Test]
+    public void a_cib_that_is_changed_before_the_join_wins_by_its_epoch([Values] bool isChanged)
+    {
+        var story = new Story();
+        var world = story.World;
+        world.Nodes.ForEach(node => node.Disk.Installed = null);
+        world.Admin.RequireTicket("vip");
+        story.A.PowerOff("power cut");
+        story.Until(() => story.A.CibBeforeJoin is not null, "it begins to join");
+
+        if (isChanged)
+            world.Cluster.WriteOn(story.A, cib => cib.SetQuarantine("key", Quarantine.Cleared));
+        story.UntilEnded();
+
+        Assert.That(world.Nodes.Exists(node => node.Running.ContainsKey("vip")), Is.EqualTo(!isChanged));
+    }
+
     [Test]
     public void a_standby_stops_our_agent_too_and_moves_all_resources()
     {

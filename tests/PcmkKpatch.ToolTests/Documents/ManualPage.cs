@@ -53,6 +53,10 @@ internal static partial class ManualPage
         The agent starts it.
         At boot, it starts only if a reboot interrupted a run or the probation of a patch.
         .TP
+        .I @unitdir@/pcmk-kpatch-restore.service
+        After a run that failed, it loads the patch that this node had before.
+        It runs at boot, before the cluster starts.
+        .TP
         .I @unitdir@/pcmk-kpatch-metrics.timer
         Writes the metrics for Prometheus every minute, if you enable it.
         .TP

@@ -84,7 +84,7 @@ internal sealed class HistoryFolderTests : IDisposable
         History.Keep(Ended(1));
         File.WriteAllText(
             Path.Combine(At, "20990101T000000Z-later.json"),
-            Runs.Json(Ended(2)).Replace("\"format\": 1", "\"format\": 2", StringComparison.Ordinal));
+            Runs.Json(Ended(2)).Replace("\"format\": ", "\"format\": 9", StringComparison.Ordinal));
         File.WriteAllText(Path.Combine(At, "20990101T000001Z-torn.json"), "{\"id\":");
 
         Assert.That(Ids, Is.EqualTo((string[])["run-1"]));

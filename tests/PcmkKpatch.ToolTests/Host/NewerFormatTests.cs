@@ -18,7 +18,7 @@ internal sealed class NewerFormatTests
     {
         using var folder = new TempFolder();
         var journal = new JournalFile(folder.Path);
-        journal.Write(Runs.Full with { Format = 2 });
+        journal.Write(Runs.Full with { Format = Run.KnownFormat + 1 });
 
         Assert.That(journal.Read().Run, Is.Null);
         Assert.That(journal.Read().Damaged, Does.Contain(Remedy));
@@ -53,7 +53,7 @@ internal sealed class NewerFormatTests
 
     // A newer format has members that this version does not know.
     private static string Newer(string json) =>
-        json.Replace("\"format\": 1", "\"new\": true, \"format\": 2", StringComparison.Ordinal);
+        json.Replace("\"format\": ", "\"new\": true, \"format\": 9", StringComparison.Ordinal);
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 }

@@ -80,7 +80,8 @@ internal sealed class DatabaseTests
             Shell.WriteProgram("/usr/sbin/corosync-quorumtool", "exit 1");
             using var forecast = new PacemakerForecast();
             var ports = new NodePorts(
-                null!, null!, null!, forecast, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!);
+                null!, null!, null!, forecast, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
+                null!, null!);
             var preflight = new Preflight(ports, Parameters.Defaults, node, ThisHost.Now())
             {
                 Cluster = PacemakerCluster.View(forecast.Mon(), node, quorumByMembership: true, isDcIdle: true),

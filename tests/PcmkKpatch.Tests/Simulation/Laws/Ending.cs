@@ -98,7 +98,7 @@ internal static class Ending
             var isReported = WaitsForItsAgent(world, token) || (node.IsStandbyRestored && IsWithoutAgent(node));
             if (partition.Cib.StandbyOf(node.Name).IsOurs && !parked && !isReported)
                 return $"{node} is left in our standby; the token says '{token}'";
-            if (node.Disk.Probation is not null && !parked)
+            if (node.Disk.Probation is not null && !parked && !AwaitsTrial(world, node))
                 return $"a patch is still on probation on {node}";
             if (token is { State: TokenState.Free } && MayRehearse(world, node, partition))
                 return $"the token is free, but {node} has not rehearsed: {node.Worker.LastMessage}";
@@ -118,6 +118,15 @@ internal static class Ending
             _ => null,
         };
     }
+
+    // Law 12: the probation continues while another node is still to get the patch. Only the agent starts the worker
+    // that ends it.
+    private static bool AwaitsTrial(World world, SimNode node) =>
+        node.Disk.Probation is { EndsAt: not null } probation && probation.Boot == node.BootId
+        && (node.Wanted is null || world.Nodes.Exists(n => !n.Kernel.HasInForce(probation.Patch) && MayBeDue(n)));
+
+    private static bool MayBeDue(SimNode node) =>
+        node.IsAnythingDue() || node.Wanted is null || NodeState.Parse(node.StateAttribute ?? "").IsDue != false;
 
     // The token reports a parked run. If an administrator overwrote the token, only the node itself reports it.
     private static bool IsReported(World world, Token token, SimNode node, Run parked) => token.State switch

@@ -127,6 +127,21 @@ internal abstract class Law(World world)
     {
     }
 
+    /// <summary>The units have run that come before the cluster.</summary>
+    public virtual void HasBooted(SimNode node)
+    {
+    }
+
+    /// <summary>A fault has ended the program that restores the former patch at boot.</summary>
+    public virtual void RestoreFailed(SimNode node)
+    {
+    }
+
+    /// <summary>The program deletes a patch that would be loaded at boot.</summary>
+    public virtual void DeletesPatch(SimNode node, string path)
+    {
+    }
+
     /// <summary>The node has checked itself.</summary>
     public virtual void SelfChecked(SimNode node)
     {

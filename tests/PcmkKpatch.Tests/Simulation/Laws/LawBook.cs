@@ -15,6 +15,8 @@ internal sealed class LawBook(World world)
         new AdministratorsStandby(world),
         new OnlyMembersWrite(world),
         new NoSecondLoad(world),
+        new OneNodeOnly(world),
+        new NoLessProtected(world),
         new FailureHalts(world),
         new UnhealthyNodeStaysDrained(world),
         new PatchedIsRead(world),
@@ -98,6 +100,12 @@ internal sealed class LawBook(World world)
     public void StatePublished(SimNode node, string state) => Each(law => law.StatePublished(node, state));
 
     public void LoadedAtBoot(SimNode node, PatchModule module) => Each(law => law.LoadedAtBoot(node, module));
+
+    public void HasBooted(SimNode node) => Each(law => law.HasBooted(node));
+
+    public void RestoreFailed(SimNode node) => Each(law => law.RestoreFailed(node));
+
+    public void DeletesPatch(SimNode node, string path) => Each(law => law.DeletesPatch(node, path));
 
     public void SelfChecked(SimNode node) => Each(law => law.SelfChecked(node));
 

@@ -1,0 +1,108 @@
+using System.Text.Json;
+
+namespace PcmkKpatch.Livepatch;
+
+/// <summary>
+/// Our own copies of patch files. Each build has a folder, in which the copy keeps its name: kpatch takes the name of
+/// the module from it.
+/// </summary>
+/// <param name="state">The folder of all that survives a reboot.</param>
+internal sealed class PatchCopies(string state = Paths.State) : IPatchCopies
+{
+    private const string Incomplete = ".incomplete";
+    private readonly string _root = Path.Combine(state, Path.GetFileName(Paths.Patches));
+    private readonly string _fallback = Path.Combine(state, Path.GetFileName(Paths.Fallback));
+
+    public bool Keep(PatchModule module) => Guard(() =>
+    {
+        var folder = FolderOf(module.BuildId);
+        var copy = Path.Combine(folder, Path.GetFileName(module.Path));
+        if (!File.Exists(module.Path))
+            return false;
+        // A signature does not change the build id, so compare all of it.
+        if (File.Exists(copy) && Files.ReadBytes(copy).AsSpan().SequenceEqual(Files.ReadBytes(module.Path)))
+            return true;
+        foreach (var path in (string[])[state, _root, folder])
+            RootOnly.CreateFolder(path);
+        // The worker and the self-check may both be here. Check the copy, because the original may just be replaced.
+        var temporary = $"{copy}.{Environment.ProcessId}{Incomplete}";
+        Files.Copy(module.Path, temporary, Files.ForAll);
+        if ((SysKernel.Open(temporary) as PatchChoice.Found)?.Module.IsBuild(module.BuildId) != true)
+        {
+            Files.Delete(temporary);
+            return false;
+        }
+
+        Files.Rename(temporary, copy);
+        foreach (var other in FindComplete(folder).Where(file => file != copy))
+            Files.Delete(other);
+        Posix.SyncFolder(folder);
+        Posix.SyncFolder(_root);
+        return true;
+    });
+
+    public PatchModule? Find(string build) => Guard(() => FindBuild(build, FindComplete(FolderOf(build))));
+
+    public PatchModule? FindInstalled(string build, string release) => Guard(() =>
+    {
+        var folders = PatchFolders.Of(release).Where(Directory.Exists);
+        return FindBuild(build, folders.SelectMany(folder => Directory.GetFiles(folder, "*.ko")));
+    });
+
+    public void DeleteExcept(IReadOnlyCollection<string> builds) => Guard(() =>
+    {
+        var all = Directory.Exists(_root) ? Directory.GetDirectories(_root) : [];
+        foreach (var folder in all.Except(builds.Select(FolderOf)))
+            Directory.Delete(folder, recursive: true);
+        return true;
+    });
+
+    public Fallback? ReadFallback() => Guard(() =>
+    {
+        if (Files.ReadIfThere(_fallback, Files.ReadBytes) is not { } json)
+            return null;
+        try
+        {
+            return JsonSerializer.Deserialize(json, Records.Default.Fallback) is { Format: Fallback.KnownFormat } known
+                ? known
+                : throw new JsonException("a newer pcmk-kpatch wrote it: upgrade this node");
+        }
+        catch (JsonException e)
+        {
+            throw new ToolFailedException(_fallback, null, $"cannot be read: {e.Message}");
+        }
+    });
+
+    public void WriteFallback(Fallback? fallback)
+    {
+        if (fallback is null)
+            Files.Delete(_fallback);
+        else
+            Files.WriteDurably(_fallback, JsonSerializer.SerializeToUtf8Bytes(fallback, Records.Default.Fallback));
+    }
+
+    // The build id comes from a module file, which may contain anything. Only hexadecimal digits go into the name.
+    private string FolderOf(string build) =>
+        Path.Combine(_root, "build-" + string.Concat(build.Where(char.IsAsciiHexDigit).Take(64)));
+
+    private static IEnumerable<string> FindComplete(string folder) =>
+        (Directory.Exists(folder) ? Directory.GetFiles(folder) : [])
+            .Where(file => !file.EndsWith(Incomplete, StringComparison.Ordinal));
+
+    // A file that others could have changed is never loaded.
+    private static PatchModule? FindBuild(string build, IEnumerable<string> files) => files
+        .Where(file => RootOnly.Problem(file) is null).Select(SysKernel.Open).OfType<PatchChoice.Found>()
+        .Select(found => found.Module).FirstOrDefault(module => module.IsBuild(build));
+
+    private T Guard<T>(Func<T> use)
+    {
+        try
+        {
+            return use();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new ToolFailedException(_root, null, e.Message);
+        }
+    }
+}

@@ -1,0 +1,19 @@
+namespace PcmkKpatch.Core.Ports;
+
+/// <summary>How the waiting node and the patched node talk in a trial under load (law 12).</summary>
+public interface ITrials
+{
+    /// <summary>The last runs of all nodes. They say whether this rollout has had its trial.</summary>
+    IReadOnlyList<NodeHistory> ReadHistories();
+
+    /// <summary>The question or answer of each node. That of a node is gone when it leaves the cluster.</summary>
+    IReadOnlyDictionary<string, string> ReadMessages();
+
+    /// <summary>Replaces the message of this node. An empty text deletes it.</summary>
+    void Send(string message);
+
+    /// <summary>What this node has noted in its last trial since it booted. Null if there was none.</summary>
+    TrialNotes? ReadNotes();
+
+    void WriteNotes(TrialNotes notes);
+}

@@ -1,0 +1,216 @@
+namespace PcmkKpatch.Core.Rollout;
+
+/// <summary>How a run continues after a boot, without its journal, or with a token that it had released.</summary>
+public sealed partial class NodeRun
+{
+    // The node has booted since the last step. A patch that was only loaded is gone.
+    private StepResult ContinueAfterReboot(Run before)
+    {
+        var cause = FindBootCause(before);
+        // Health values of another boot cannot be compared with those of this one.
+        var run = before with
+        {
+            Boot = ports.Host.BootId,
+            IsShutDown = false,
+            HealthBaseline = null,
+            // The boot has removed the lockspace that the warning was about.
+            FenceWarning = null,
+        };
+        var quarantined = QuarantineAfterBoot(run);
+        // It only waited for its turn.
+        if (run.Phase == Phase.Acquire)
+            return GoTo(run, Phase.Acquire);
+        return cause switch
+        {
+            BootCause.PlannedReboot => ContinueAfterPlannedReboot(run, before.HealthBaseline),
+            BootCause.Rollback => ReturnAfterRollback(run),
+            // The patch is loaded at boot, so nothing has changed.
+            BootCause.Orderly when quarantined is null && IsPatchedAtBoot(run) =>
+                GoTo(run with { HealthBaseline = ports.Health.ReadBaseline() }, run.Phase),
+            BootCause.Orderly or BootCause.Crash => EndInterruptedRun(run, cause, quarantined),
+        };
+    }
+
+    private static BootCause FindBootCause(Run run) => run switch
+    {
+        { Phase: Phase.Reboot, NewKernel.IsRebootRequested: true } => BootCause.PlannedReboot,
+        // The node did not reboot in time, so the run was parked, and you have rebooted the node since.
+        { Phase: Phase.Parked, Verdict: Verdict.RebootFailed } => BootCause.PlannedReboot,
+        // The node could not join the cluster, so you have rebooted it to get the old kernel back.
+        { Phase: Phase.Rejoin, IsShutDown: true } => BootCause.PlannedReboot,
+        { Phase: Phase.Rollback } => BootCause.Rollback,
+        { IsShutDown: true } => BootCause.Orderly,
+        _ => BootCause.Crash,
+    };
+
+    // A patch that is still on probation may have crashed the node. Null if there is none.
+    private PatchProbation? QuarantineAfterBoot(Run run)
+    {
+        var probation = ports.Probation.Read();
+        if (probation is not null)
+            Quarantine(probation, mayFail: run.Phase != Phase.Acquire);
+        return probation;
+    }
+
+    private bool IsPatchedAtBoot(Run run) =>
+        run is { Verdict: Verdict.Patched, Patch: { } patch } && ports.Kernel.Read().HasInForce(patch);
+
+    // The drain's time limit is counted from the boot.
+    private StepResult ContinueAfterPlannedReboot(Run run, HealthBaseline? healthBefore)
+    {
+        run = run with { DrainSince = Now.Uptime, HealthBaseline = healthBefore };
+        return GoTo(run with { Verdict = Verdict.Undecided, Reason = "" }, Phase.Rejoin);
+    }
+
+    // The reboot was ours, so the verdict that asked for it stays.
+    private StepResult ReturnAfterRollback(Run run)
+    {
+        // The new kernel itself may be the cause, and it has started again.
+        if (run is { Verdict: Verdict.Unhealthy, NewKernel: { } planned } && ports.Kernel.Read().Release == planned.To)
+            return LeaveParked(run with { Reason = $"{run.Reason}; rebooted, but it started {planned.To} again" });
+        return ReturnToService(run with { Reason = $"{run.Reason}; rebooted without the patch" });
+    }
+
+    // The node crashed, or you rebooted it. It returns to service if its kernel is good, and the run ends.
+    private StepResult EndInterruptedRun(Run run, BootCause cause, PatchProbation? quarantined)
+    {
+        var reason = DescribeInterruption(run, cause, quarantined);
+        if (run is { Phase: Phase.Gate } or { Phase: Phase.Trial, Trial.IsDrained: false })
+            return Fail(run, Verdict.Refused, reason);
+        // It may have released the token right before.
+        if (run is { Phase: Phase.Release, TokenRelease: TokenRelease.NotBegun })
+            run = run with { TokenRelease = TokenRelease.Begun };
+        // You rebooted the node because its new kernel had failed.
+        if (run.Verdict == Verdict.RebootFailed)
+            return ReturnToService(run);
+        // If you reboot a node that is parked, or after the load, only you know whether the patch was the reason.
+        var isHarmless = cause == BootCause.Orderly && run.Phase != Phase.Parked && !run.HasReachedKernel;
+        // The run has failed before, so it halts the rollout all the same.
+        if (isHarmless && run.Verdict != Verdict.Undecided && run.Verdict.Halts())
+            return ReturnToService(run);
+        var verdict = isHarmless ? Verdict.Refused : Verdict.NodeDown;
+        // When you requested the abort, the node had not crashed. So the abort does not skip your health_check now.
+        if (verdict == Verdict.NodeDown)
+            ports.Host.ClearAbort();
+        // If no patch can be the cause, it may be the new kernel, which has started again.
+        var isParked = cause == BootCause.Crash && quarantined is null && run.Phase.IsOutOfService()
+            && run.NewKernel is { IsRebootRequested: true } planned && ports.Kernel.Read().Release == planned.To;
+        run = run with { Verdict = verdict, Reason = reason };
+        return isParked ? LeaveParked(run) : ReturnToService(run);
+    }
+
+    private string DescribeInterruption(Run run, BootCause cause, PatchProbation? quarantined)
+    {
+        var what = cause == BootCause.Orderly ? "was rebooted" : "crashed";
+        var reason = $"{run.Node} {what} in phase {run.Phase.Word()}";
+        if (quarantined is not null)
+            reason += $" while {quarantined.Patch} was on probation, so that patch is quarantined";
+        // What a successful run has reported is not true any more.
+        if (run.Reason.Length > 0 && !run.Verdict.IsSuccess())
+            reason += $" ({run.Reason})";
+        return run.NewKernel is { IsRebootRequested: true }
+            ? $"{reason}. {run.Node} runs {ports.Kernel.Read().Release} again"
+            : reason;
+    }
+
+    /// <summary>
+    /// Quarantines a patch that crashed this node. While it is on probation, kpatch.service loads nothing. So the
+    /// probation ends last, when no copy of the patch is left that would be loaded at boot.
+    /// </summary>
+    /// <param name="probation">The patch.</param>
+    /// <param name="mayFail">
+    /// The node is out of service, and must return even if the disk is full. The patch then stays on probation, so it
+    /// is not loaded here, and the end of the run tries again.
+    /// </param>
+    public void Quarantine(PatchProbation probation, bool mayFail)
+    {
+        try
+        {
+            ports.Probation.Quarantine(probation);
+            if (ports.Boot.RemoveBuilds([probation.BuildId]) is { } failure)
+                throw new ToolFailedException(probation.Patch, null, $"it may still be loaded at boot: {failure}");
+            ports.Probation.Clear();
+        }
+        catch (ToolFailedException) when (mayFail)
+        {
+            // See above.
+        }
+    }
+
+    /// <summary>
+    /// The token names this node for a run that has ended: the release was undone by a partition, or by an old CIB
+    /// that was pushed from a file. The same may have brought our standby back. The run ends once more with its old
+    /// verdict.
+    /// </summary>
+    public Run ReleaseAgain(Run ended)
+    {
+        var run = ended.WithoutBaseline() with
+        {
+            Boot = ports.Host.BootId,
+            Ended = null,
+            IsReleaseRetry = true,
+            Phase = ports.Cluster.ReadStandby().IsOurs ? Phase.Unstandby : Phase.Release,
+            PhaseSince = Now.Uptime,
+            IsStandbyPending = false,
+        };
+        if (ended.Verdict != Verdict.Patched || ports.Kernel.Read().HasInForce(ended.Patch!))
+            return run;
+        var reason = $"the token named a run again that had ended with: {ended.Reason}";
+        return run with { Verdict = Verdict.Refused, Reason = reason };
+    }
+
+    /// <summary>
+    /// The journal of a run was lost, but its token or its standby is still there. So this run ends it, and halts the
+    /// rollout.
+    /// </summary>
+    /// <param name="run">A run that has not begun.</param>
+    /// <param name="token">The token of the lost run. Null if it does not name this node.</param>
+    /// <param name="found">What was found.</param>
+    public StepResult Recover(Run run, Token? token, string found)
+    {
+        var lost = run with
+        {
+            Rehearsal = null,
+            // The parameter drain may have been changed since, so it is unknown how the lost run drained the node.
+            IsStandbyPending = true,
+            Verdict = Verdict.JournalLost,
+            Reason = $"{run.Node} was found {found}",
+        };
+        var probation = ports.Probation.Read();
+        // If the disk is new or was restored, only the token says with which patch this node crashed.
+        if (probation is null && token is { Build.Length: > 0 } && token.Boot != run.Boot && !IsOutdated(token))
+            ports.Probation.Quarantine(new PatchProbation(token.Boot, "its patch", token.Build));
+        if (probation is not null && probation.Boot != run.Boot)
+        {
+            Quarantine(probation, mayFail: true);
+            probation = null;
+        }
+
+        // A probation that has no end yet, or a transition in progress, means that the lost run had changed the kernel.
+        // Then you must decide.
+        var isKernelUnsafe = probation is { EndsAt: null }
+            || ports.Kernel.Read().Patches.Any(patch => patch.InTransition);
+        return isKernelUnsafe ? LeaveParked(lost) : GoTo(lost, Phase.Unstandby);
+    }
+
+    // This node has ended a later run, so an old CIB was restored. But if the disk was restored, the last run that it
+    // knows is older than the token.
+    private bool IsOutdated(Token token) =>
+        ports.Journal.ReadLast() is { } last && token.IsOlderThan(TimeSpan.Zero, last.Started);
+
+    // Why the node has booted during a run.
+    private enum BootCause
+    {
+        // Also if you rebooted a node while its kernel was being changed, because that is not noted.
+        Crash,
+
+        // You rebooted the node.
+        Orderly,
+
+        // The run has requested the reboot into the new kernel. You may have repeated it.
+        PlannedReboot,
+
+        // The run has rebooted the node to remove the patch, or to get the old kernel back.
+        Rollback,
+    }
+}

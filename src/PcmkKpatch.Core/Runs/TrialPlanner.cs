@@ -1,0 +1,111 @@
+namespace PcmkKpatch.Core.Runs;
+
+/// <summary>
+/// Must a patch or a kernel be tried under load before another node gets it, and where (law 12)? The run, the patched
+/// node and the command "plan" all ask this.
+/// </summary>
+/// <param name="view">The cluster.</param>
+/// <param name="histories">The last runs of all nodes.</param>
+public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> histories)
+{
+    // The version before trials existed.
+    private const string WithoutTrials = "0.1.0";
+
+    /// <summary>
+    /// What this node must not get before another one has tried it. Null if it is the first, or if that was done. If
+    /// the others have the new kernel without its patch, this node is the first with the patch.
+    /// </summary>
+    public TrialSubject? FindUntried(string node, TrialSubject wanted, bool isKernelNew)
+    {
+        var subject = isKernelNew && FindPatched(node, wanted).Count == 0 ? wanted with { Patch = null } : wanted;
+        return FindPatched(node, subject).Count > 0 && FindPassed(subject) is null ? subject : null;
+    }
+
+    /// <summary>The trial for which this node waits. Null if no patched node has anything to carry.</summary>
+    /// <param name="node">The node that waits.</param>
+    /// <param name="subject">What <see cref="FindUntried"/> has returned.</param>
+    /// <param name="drain">What its drain will do. Null if it is drained already.</param>
+    public Trial? Plan(string node, TrialSubject subject, Forecast? drain)
+    {
+        var arrivals = drain is null ? [] : ServiceMap.Of(view).FindArrivals(drain);
+        return Choose(subject, FindPatched(node, subject), arrivals, patched => FindLoad(view, patched));
+    }
+
+    /// <summary>
+    /// The run of the previous node has failed, but the patch stays in force, and you have resumed the rollout. That
+    /// node may not have had its whole soak. So it makes up for that, also with nothing to carry.
+    /// </summary>
+    public Trial? PlanSoak(string node, TrialSubject subject)
+    {
+        var runs = FindPatched(node, subject).Select(patched => (Node: patched, Run: FindLastRun(patched)))
+            .Where(last => last.Run is not null && (subject.Patch is null || last.Run.Patch == subject.Patch)).ToList();
+        return runs.Count > 0 && !runs.Exists(last => last.Run!.IsGood)
+            ? new Trial(runs[0].Node, subject, Services: [], IsDrained: false)
+            : null;
+    }
+
+    /// <summary>Services that the drain moves to a patched node come first. Then what runs on one already.</summary>
+    /// <param name="subject">What is tried.</param>
+    /// <param name="patched">The nodes that have it.</param>
+    /// <param name="arrivals">The services that the drain moves, and their new nodes.</param>
+    /// <param name="findLoad">What runs on a node before the drain.</param>
+    public static Trial? Choose(
+        TrialSubject subject, IReadOnlyList<string> patched, IEnumerable<(string Service, string Node)> arrivals,
+        Func<string, IReadOnlyList<string>> findLoad)
+    {
+        var arriving = arrivals.ToLookup(arrival => arrival.Node, arrival => arrival.Service);
+        Trial? Busiest(Func<string, IEnumerable<string>> services, bool isDrained) => patched
+            .Select(node => new Trial(node, subject, [.. services(node).Order(StringComparer.Ordinal)], isDrained))
+            .Where(trial => trial.Services.Count > 0).MaxBy(trial => trial.Services.Count);
+        return Busiest(node => arriving[node], isDrained: true) ?? Busiest(findLoad, isDrained: false);
+    }
+
+    /// <summary>The services that run on that node. Clones count, but fence devices and our agent do not.</summary>
+    public static IReadOnlyList<string> FindLoad(ClusterView view, string node) =>
+    [
+        .. view.Resources.Where(r => r is { Active: true, Failed: false } && r.Nodes.Contains(node))
+            .Select(resource => ServiceMap.NameOf(resource, isPromoted: true)).OfType<string>().Distinct()
+            .Order(StringComparer.Ordinal),
+    ];
+
+    /// <summary>Another node is still to get what this one has, and nobody has tried it yet.</summary>
+    public bool IsAwaited(string node, TrialSubject subject) => FindPassed(subject) is null && view.Nodes.Any(other =>
+        other.IsMember && other.Name != node && !Has(other, subject) && NodeState.Parse(other.State).IsDue != false);
+
+    /// <summary>
+    /// The trial that this rollout has had; null if there was none. The run that waited for it has published it. That
+    /// only counts while its node has the patch, so the next rollout of the same patch has a trial of its own.
+    /// </summary>
+    public Trial? FindPassed(TrialSubject subject) => view.Nodes.Where(node => Has(node, subject))
+        .Select(node => FindLastRun(node.Name)).Where(run => run is { IsGood: true })
+        .Select(run => run!.Trial).FirstOrDefault(trial => trial?.Subject.Covers(subject) == true);
+
+    /// <summary>The other nodes in service that have it.</summary>
+    public IReadOnlyList<string> FindPatched(string node, TrialSubject subject) =>
+    [
+        .. view.Nodes.Where(other => other.IsMember && other.Online && other.Name != node && Has(other, subject))
+            .Select(other => other.Name),
+    ];
+
+    /// <summary>False if no worker will ever answer there: the agent is stopped, or too old.</summary>
+    public static bool CanAnswer(ClusterView view, string node) =>
+        view.FindNodesWithAgent().Contains(node) && view.Node(node)?[AttributeNames.Product] != WithoutTrials;
+
+    // A node only publishes its patch while the cluster is idle. Its run was published together with the free token.
+    private bool Has(NodeView node, TrialSubject subject)
+    {
+        if (subject.IsPublishedBy(node))
+            return true;
+        var state = NodeState.Parse(node.State);
+        var isSilent = node[AttributeNames.Kernel].Length == 0;
+        var mayBeLate = isSilent || state.RunPhase is not null || state.Word == Verdict.Patched.Word();
+        if (!mayBeLate || FindLastRun(node.Name) is not { IsGood: true } last)
+            return false;
+        return last.Kernel is null
+            ? isSilent && subject.Patch is null
+            : new TrialSubject(last.Kernel, last.Patch).Covers(subject);
+    }
+
+    private RunSummary? FindLastRun(string node) =>
+        histories.FirstOrDefault(history => history.Node == node)?.Runs.FirstOrDefault(run => !run.IsPostponed);
+}

@@ -1,0 +1,28 @@
+namespace PcmkKpatch.Commands;
+
+/// <summary>
+/// pcmk-kpatch restore-patch: systemd runs it at boot. After a run that failed, it loads the patch that this node had
+/// before (law 13).
+/// </summary>
+internal static class RestorePatchCommand
+{
+    public static Subcommand Define(Services services) => new(
+        CommandGroup.Internal, "restore-patch", "load the patch that this node had before a failed run", [],
+        _ => services.Preview((ports, _) => Execute(ports)))
+    {
+        Description = "Loads the patch that this node had before a run that failed, if no patch is in force. "
+            + "pcmk-kpatch-restore.service runs it at boot, before the cluster starts.",
+        Example = "journalctl --boot --unit pcmk-kpatch-restore",
+    };
+
+    // If the load fails, the node starts its cluster all the same, and the worker notifies you.
+    private static int Execute(NodePorts ports)
+    {
+        // Law 3.
+        if (SystemdUnits.MayClusterRun())
+            return Terminal.Refuse("the cluster runs on this node, so only a run may load a patch");
+        if (new PatchKeeper(ports).RestoreAtBoot(Thread.Sleep) is { } result)
+            Terminal.Print(result);
+        return Exit.NothingToDo;
+    }
+}

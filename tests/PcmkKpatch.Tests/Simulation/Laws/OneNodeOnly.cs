@@ -1,0 +1,97 @@
+namespace PcmkKpatch.Tests.Simulation.Laws;
+
+/// <summary>
+/// Law 12. No node loads a patch before the previous node has survived its whole soak with it. And if a node that a run
+/// has patched carries anything, no other node loads that patch before some node has carried a service with it for
+/// soak. The same holds for a new kernel. Not checked: runs by hand, and a run whose token was overwritten.
+/// </summary>
+internal sealed class OneNodeOnly(World world) : Law(world)
+{
+    // What a run has put on each node in its current boot: the name of a patch, or the release of a kernel.
+    private readonly List<Change> _changes = [];
+    private readonly Dictionary<(SimNode Node, string Subject, string Service), TimeSpan> _carriedSince = [];
+    private readonly Dictionary<string, TimeSpan> _longestCarried = [];
+    private readonly Dictionary<SimNode, TimeSpan> _tickBegan = [];
+    private readonly Dictionary<SimNode, TimeSpan> _decidedAt = [];
+    private readonly HashSet<string> _overwritten = [];
+
+    public override void TickBegins(SimNode node) => _tickBegan[node] = World.Now;
+
+    public override void TokenOverwritten(Token token) => _overwritten.Add(token.Run);
+
+    // The run looks at the patched nodes for the last time when its own node is drained.
+    public override void Journalled(SimNode node, Run run)
+    {
+        if (node.Disk.Journal?.Phase is Phase.Gate or Phase.Drain or Phase.Trial)
+            _decidedAt[node] = Min(World.Cluster.AsOf(node), _tickBegan[node]);
+        if (run is { Phase: Phase.Rejoin, NewKernel.To: var kernel } && node.Disk.Journal?.Phase != Phase.Rejoin)
+            _changes.Add(new(node, node.BootId, kernel, run, World.Now));
+    }
+
+    public override void Loading(SimNode node, PatchModule module)
+    {
+        if (node.Disk.Journal is not { } run)
+            return;
+        Check(node, run, module.Name);
+        _changes.Add(new(node, node.BootId, module.Name, run, World.Now));
+    }
+
+    public override void Rebooting(SimNode node)
+    {
+        if (node.Disk.Journal is { Phase: Phase.Reboot, NewKernel.To: var kernel } run)
+            Check(node, run, kernel);
+    }
+
+    public override void TimePasses(TimeSpan until)
+    {
+        if (_changes.Count == 0)
+            return;
+        foreach (var key in _carriedSince.Keys.Where(key => !Carries(key.Node, key.Subject, key.Service)).ToList())
+            _carriedSince.Remove(key);
+        foreach (var subject in _changes.Select(change => change.Subject).Distinct())
+        {
+            foreach (var node in World.Nodes.Where(node => Has(node, subject)))
+                NoteServices(node, subject, until);
+        }
+    }
+
+    private void NoteServices(SimNode node, string subject, TimeSpan until)
+    {
+        foreach (var service in node.Running.Keys.Where(IsService))
+        {
+            _carriedSince.TryAdd((node, subject, service), World.Now);
+            var time = until - _carriedSince[(node, subject, service)];
+            if (time > _longestCarried.GetValueOrDefault(subject))
+                _longestCarried[subject] = time;
+        }
+    }
+
+    private void Check(SimNode node, Run run, string subject)
+    {
+        var others = _changes.FindAll(change => change.Subject == subject && change.Node != node
+            && change.Boot == change.Node.BootId && Has(change.Node, subject));
+        if (run.IsByHand || others.Select(other => other.Run.Id).Append(run.Id).Any(_overwritten.Contains))
+            return;
+        if (others is [.., var previous] && World.Now - previous.At < Min(previous.Run.Policy.Soak, run.Policy.Soak))
+            Violated($"{node} gets {subject} before {previous.Node} has had its whole soak with it");
+        var carrier = others.Find(other => _carriedSince.Any(carried =>
+            (carried.Key.Node, carried.Key.Subject) == (other.Node, subject) && carried.Value < _decidedAt[node]));
+        var soak = others.Select(other => other.Run.Policy.Soak).Append(run.Policy.Soak).Min();
+        var isDrained = run.NewKernel is not null || run.Policy.Drain == DrainMode.Standby;
+        if (isDrained && carrier is not null && _longestCarried[subject] < soak)
+            Violated($"{node} gets {subject} before {carrier.Node} has carried a service with it for soak");
+    }
+
+    private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
+
+    private static bool IsService(string id) =>
+        id != SimResources.Agent && !id.StartsWith("fence-", StringComparison.Ordinal);
+
+    private static bool Carries(SimNode node, string subject, string service) =>
+        Has(node, subject) && node.Running.ContainsKey(service);
+
+    private static bool Has(SimNode node, string subject) =>
+        node.PoweredOn && (node.Kernel.Running == subject || node.Kernel.HasInForce(subject));
+
+    private sealed record Change(SimNode Node, string Boot, string Subject, Run Run, TimeSpan At);
+}

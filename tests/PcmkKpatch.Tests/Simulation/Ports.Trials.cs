@@ -1,0 +1,20 @@
+namespace PcmkKpatch.Tests.Simulation;
+
+/// <summary>The ports for the trial under load.</summary>
+internal sealed partial class SimPorts
+{
+    IReadOnlyList<NodeHistory> ITrials.ReadHistories() => Call<NodeHistory[]>(
+        "Trials.ReadHistories", () => [.. world.Cluster.CibOf(node).Configuration.Histories.Values]);
+
+    IReadOnlyDictionary<string, string> ITrials.ReadMessages() => Call("Trials.ReadMessages", () =>
+        (node.Partition?.Members ?? []).Where(member => member is { TrialMessage.Length: > 0, IsOldVersion: false })
+            .ToDictionary(member => member.Name, member => member.TrialMessage));
+
+    void ITrials.Send(string message) => Call("Trials.Send", () => node.TrialMessage = node.Partition is null
+        ? throw new ToolFailedException("attrd_updater", 102, "no cluster on this node")
+        : message);
+
+    TrialNotes? ITrials.ReadNotes() => Call("Trials.ReadNotes", () => node.TrialNotes);
+
+    void ITrials.WriteNotes(TrialNotes notes) => Call("Trials.WriteNotes", () => node.TrialNotes = notes);
+}
