@@ -104,6 +104,13 @@ def rollout(lab):
     return rollout
 
 
+@pytest.fixture(scope="session")
+def two_nodes():
+    """A cluster of two nodes with the product. Its tests define the agent, with `use`."""
+    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="2", nodes=2) as lab:
+        yield Rollout(lab)
+
+
 @pytest.fixture
 def healed(rollout):
     """Repairs the cluster after the test."""

@@ -35,6 +35,8 @@ class Rollout:
         self.nodes = list(range(1, lab.node_count + 1))
         self._serial = 0
         self.module = None
+        # The parameters that the agent has. None until it is defined.
+        self._parameters = None
 
     # The administrator's actions.
 
@@ -43,13 +45,22 @@ class Rollout:
         options = [f"{name}={value}" for name, value in after_fences({"gates": "", **parameters}).items()]
         self.lab.on(1, ["pcs", "resource", "create", "kpatch", "ocf:pcmk:kpatch", *options,
                         "op", "monitor", "interval=5s", "timeout=60s", "clone", "interleave=true"], timeout=120)
+        self._parameters = parameters
         self.lab.wait_until("the agent is started on all nodes", lambda: self.agents() == self.lab.machine_count)
         self.resume()
 
     def change(self, **parameters: str) -> None:
         """Changes parameters of the agent. The cluster restarts it for that. An empty value restores the default."""
         self.lab.on(1, ["pcs", "resource", "update", "kpatch", *(f"{name}={value}" for name, value in after_fences(parameters).items())], timeout=120)
+        self._parameters = {name: value for name, value in {**(self._parameters or {}), **parameters}.items() if value}
         self.lab.wait_until("the agent is started on all nodes again", lambda: self.lab.idle() and self.agents(busy=True) == self.lab.machine_count, 120)
+
+    def use(self, **parameters: str) -> None:
+        """Defines or changes the agent, so that it has these parameters, and the defaults of all others."""
+        if self._parameters is None:
+            self.define(**parameters)
+        elif self._parameters != parameters:
+            self.change(**{**dict.fromkeys(self._parameters, ""), **parameters})
 
     def install_patch(self, nodes=None, **how):
         """Installs a patch on the nodes that is newer than all earlier ones."""
@@ -107,6 +118,10 @@ class Rollout:
 
     def in_standby(self) -> list:
         return [n.get("name") for n in self.lab.crm_mon().findall("nodes/node") if n.get("standby") == "true"]
+
+    def where(self, name: str) -> list:
+        """The nodes on which a resource is active."""
+        return [node.get("name") for resource in self.lab.crm_mon().iter("resource") if resource.get("id") == name for node in resource.iter("node")]
 
     def active(self) -> dict:
         """For each resource, how many instances are active in the cluster, and how many are promoted."""
