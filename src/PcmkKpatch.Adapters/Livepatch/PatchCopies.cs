@@ -6,12 +6,9 @@ namespace PcmkKpatch.Livepatch;
 /// Our own copies of patch files. Each build has a folder, in which the copy keeps its name: kpatch takes the name of
 /// the module from it.
 /// </summary>
-/// <param name="state">The folder of all that survives a reboot.</param>
-internal sealed class PatchCopies(string state = Paths.State) : IPatchCopies
+internal sealed class PatchCopies : IPatchCopies
 {
     private const string Incomplete = ".incomplete";
-    private readonly string _root = Path.Combine(state, Path.GetFileName(Paths.Patches));
-    private readonly string _fallback = Path.Combine(state, Path.GetFileName(Paths.Fallback));
 
     public bool Keep(PatchModule module) => Guard(() =>
     {
@@ -22,12 +19,12 @@ internal sealed class PatchCopies(string state = Paths.State) : IPatchCopies
         // A signature does not change the build id, so compare all of it.
         if (File.Exists(copy) && Files.ReadBytes(copy).AsSpan().SequenceEqual(Files.ReadBytes(module.Path)))
             return true;
-        foreach (var path in (string[])[state, _root, folder])
+        foreach (var path in (string[])[Paths.State, Paths.Patches, folder])
             RootOnly.CreateFolder(path);
         // The worker and the self-check may both be here. Check the copy, because the original may just be replaced.
         var temporary = $"{copy}.{Environment.ProcessId}{Incomplete}";
         Files.Copy(module.Path, temporary, Files.ForAll);
-        if ((SysKernel.Open(temporary) as PatchChoice.Found)?.Module.IsBuild(module.BuildId) != true)
+        if (!IsCopyOf(module, temporary))
         {
             Files.Delete(temporary);
             return false;
@@ -37,7 +34,7 @@ internal sealed class PatchCopies(string state = Paths.State) : IPatchCopies
         foreach (var other in FindComplete(folder).Where(file => file != copy))
             Files.Delete(other);
         Posix.SyncFolder(folder);
-        Posix.SyncFolder(_root);
+        Posix.SyncFolder(Paths.Patches);
         return true;
     });
 
@@ -51,7 +48,7 @@ internal sealed class PatchCopies(string state = Paths.State) : IPatchCopies
 
     public void DeleteExcept(IReadOnlyCollection<string> builds) => Guard(() =>
     {
-        var all = Directory.Exists(_root) ? Directory.GetDirectories(_root) : [];
+        var all = Directory.Exists(Paths.Patches) ? Directory.GetDirectories(Paths.Patches) : [];
         foreach (var folder in all.Except(builds.Select(FolderOf)))
             Directory.Delete(folder, recursive: true);
         return true;
@@ -59,7 +56,7 @@ internal sealed class PatchCopies(string state = Paths.State) : IPatchCopies
 
     public Fallback? ReadFallback() => Guard(() =>
     {
-        if (Files.ReadIfThere(_fallback, Files.ReadBytes) is not { } json)
+        if (Files.ReadIfThere(Paths.Fallback, Files.ReadBytes) is not { } json)
             return null;
         try
         {
@@ -69,21 +66,28 @@ internal sealed class PatchCopies(string state = Paths.State) : IPatchCopies
         }
         catch (JsonException e)
         {
-            throw new ToolFailedException(_fallback, null, $"cannot be read: {e.Message}");
+            throw new ToolFailedException(Paths.Fallback, null, $"cannot be read: {e.Message}");
         }
     });
 
     public void WriteFallback(Fallback? fallback)
     {
         if (fallback is null)
-            Files.Delete(_fallback);
+            Files.Delete(Paths.Fallback);
         else
-            Files.WriteDurably(_fallback, JsonSerializer.SerializeToUtf8Bytes(fallback, Records.Default.Fallback));
+            Files.WriteDurably(Paths.Fallback, JsonSerializer.SerializeToUtf8Bytes(fallback, Records.Default.Fallback));
     }
 
     // The build id comes from a module file, which may contain anything. Only hexadecimal digits go into the name.
-    private string FolderOf(string build) =>
-        Path.Combine(_root, "build-" + string.Concat(build.Where(char.IsAsciiHexDigit).Take(64)));
+    private static string FolderOf(string build) =>
+        Path.Combine(Paths.Patches, "build-" + string.Concat(build.Where(char.IsAsciiHexDigit).Take(64)));
+
+    // A module must have the name of its file, which the copy does not have yet.
+    private static bool IsCopyOf(PatchModule module, string temporary)
+    {
+        using var file = Files.Open(temporary);
+        return ModuleReader.Read(file, module.Path) is PatchChoice.Found copy && copy.Module.IsBuild(module.BuildId);
+    }
 
     private static IEnumerable<string> FindComplete(string folder) =>
         (Directory.Exists(folder) ? Directory.GetFiles(folder) : [])
@@ -94,7 +98,7 @@ internal sealed class PatchCopies(string state = Paths.State) : IPatchCopies
         .Where(file => RootOnly.Problem(file) is null).Select(SysKernel.Open).OfType<PatchChoice.Found>()
         .Select(found => found.Module).FirstOrDefault(module => module.IsBuild(build));
 
-    private T Guard<T>(Func<T> use)
+    private static T Guard<T>(Func<T> use)
     {
         try
         {
@@ -102,7 +106,7 @@ internal sealed class PatchCopies(string state = Paths.State) : IPatchCopies
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ToolFailedException(_root, null, e.Message);
+            throw new ToolFailedException(Paths.Patches, null, e.Message);
         }
     }
 }

@@ -122,7 +122,7 @@ public sealed class BootFolderTests
 
     // The boot loads 1-10 before 1-9.
     [Test]
-    public void a_removed_build_is_deleted_if_a_newer_patch_was_installed_since() => OnANode(_ =>
+    public void a_removed_build_is_set_aside_if_a_newer_patch_was_installed_since() => OnANode(_ =>
     {
         const string Newer = $"{Folder}/kpatch-1-10.ko";
         Directory.CreateDirectory(Folder);
@@ -132,7 +132,7 @@ public sealed class BootFolderTests
         File.WriteAllBytes(Newer, new ModuleFile().Bytes());
 
         Assert.That(_boot.RestoreBuilds([]), Is.Null);
-        Assert.That(Directory.GetFiles(Folder), Is.EqualTo(new[] { Newer }));
+        Assert.That(Directory.GetFiles(Folder), Is.EquivalentTo([Newer, $"{Folder}/kpatch-1-9.ko.superseded"]));
     });
 
     [Test]
