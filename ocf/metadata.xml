@@ -33,7 +33,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default=""/>
     </parameter>
     <parameter name="soak" unique="0" required="0">
-      <longdesc lang="en">How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a warning or an oops, a systemd unit fails, corosync is not scheduled in time, or health_check fails; see rollback. 0: check once. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a warning or an oops, a systemd unit fails, corosync is not scheduled in time, or health_check fails; see rollback. Once in a rollout, the second node also waits that long while the first one carries services with the patch. 0: check once. Write a time such as 90s, 10min or 2h.</longdesc>
       <shortdesc lang="en">how long a patched node is checked before it returns to service</shortdesc>
       <content type="string" default="60s"/>
     </parameter>
@@ -123,7 +123,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="10min"/>
     </parameter>
     <parameter name="probation" unique="0" required="0">
-      <longdesc lang="en">How long a patch stays on probation after a successful run. If the node crashes in that time, the patch is quarantined: no node loads it again, also not at boot, until you run &quot;pcmk-kpatch quarantine --clear&quot;. A normal shutdown or reboot ends the probation. 0: only a crash during the run counts. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long a patch stays on probation after a successful run. If the node crashes in that time, the patch is quarantined: no node loads it again, also not at boot, until you run &quot;pcmk-kpatch quarantine --clear&quot;. A normal shutdown or reboot ends the probation. On the first node, it lasts at least until the patch was tried under load. 0: only a crash during the run counts. Write a time such as 90s, 10min or 2h.</longdesc>
       <shortdesc lang="en">how long after a run a crash is blamed on the patch</shortdesc>
       <content type="string" default="10min"/>
     </parameter>

@@ -196,10 +196,12 @@ def test_a_node_that_crashed_on_probation_does_not_undo_what_you_typed_meanwhile
     lab.wait_until("web is stopped", lambda: rollout.where("web") == [] and lab.idle())
     lab.boot(1)
     wait_until_back(lab, 1, crashed)
-    lab.wait_until("the quarantine is in the CIB", lambda: is_quarantined(lab, module) and lab.idle())
 
-    roles = [pair.get("value") for pair in cib(lab, 2).iterfind(".//primitive[@id='web']//nvpair[@name='target-role']")]
-    assert roles == ["Stopped"] and rollout.where("web") == []
+    # Each node may also have refused the CIB of the other one.
+    path = ".//primitive[@id='web']//nvpair[@name='target-role']"
+    assert [[pair.get("value") for pair in cib(lab, index).iterfind(path)] for index in rollout.nodes] == [["Stopped"], ["Stopped"]]
+    lab.wait_until("the quarantine is in the CIB", lambda: is_quarantined(lab, module) and lab.idle())
+    assert rollout.where("web") == []
     assert tickets(lab) == ["granted"]
     assert run_on(rollout, 2, "db") and operations(lab, 2, "stop", "db", crashed) == []
     assert fenced(lab, crashed) == ["node1"]

@@ -109,12 +109,13 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         });
     }
 
-    // If the histories cannot be read, a trial that is done is planned once more.
+    // The histories are among the cluster properties. If those cannot be read, a trial that is done is planned again.
     private PlanTrial? FindTrial(ClusterView view, List<NodePlan> nodes, List<SimulatedRun>? runs, Policy policy)
     {
         if (purpose != PlanPurpose.Rollout || view == Nothing)
             return null;
-        var planner = new TrialPlanner(view, FactReader.Try(ports.Trials.ReadHistories).OrNull() ?? []);
+        var properties = FactReader.Try(snapshot.Config).OrNull()?.Properties.Values ?? [];
+        var planner = new TrialPlanner(view, [.. properties.Select(NodeHistory.Parse).OfType<NodeHistory>()]);
         return PlanTrial.Of(view, planner, nodes, runs, policy);
     }
 

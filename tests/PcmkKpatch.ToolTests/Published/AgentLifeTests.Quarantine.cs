@@ -41,12 +41,32 @@ internal sealed partial class AgentLifeTests
         Assert.That(File.Exists(Attributes), Is.False);
     }
 
+    // Law 5.
+    [TestCase(false, true)]
+    [TestCase(true, false)]
+    public void a_node_that_is_not_part_of_the_cluster_publishes_no_quarantine(bool hasJoined, bool hasQuorum)
+    {
+        _box.Quarantine("kpatch_1", "abc1");
+        var cleared = $"<nvpair id=\"{Quarantined}\" value=\"cleared\"/>";
+
+        Assert.That(ChangesOfCib(isProbe: true, "", hasJoined, hasQuorum), Is.Empty);
+        Assert.That(ChangesOfCib(isProbe: true, cleared, hasJoined, hasQuorum), Is.Empty);
+        Assert.That(File.Exists(_box.State("quarantine/abc1.json")));
+    }
+
     // What a monitor changes with cibadmin, if the CIB on the disk has these cluster properties.
-    private string ChangesOfCib(bool isProbe, string properties)
+    private string ChangesOfCib(bool isProbe, string properties, bool hasJoined = true, bool hasQuorum = true)
     {
         var changes = Path.Combine(_box.Runtime(".."), "changes");
         File.Delete(changes);
-        _box.Tool("cibadmin", "echo \"$@\" >>/run/changes");
+        _box.Tool("crm_node", $"case $1 in --name) echo n1;; *) echo {(hasQuorum ? 1 : 0)};; esac");
+        _box.Tool("cibadmin", $"""
+            case $* in
+                --query*node_state*) exit {(hasJoined ? 0 : CibAdmin.NoSuchObject)} ;;
+                --query*) exit {CibAdmin.NoSuchObject} ;;
+            esac
+            echo "$@" >>/run/changes
+            """);
         _box.Lay(
             _box.Library("pacemaker/cib/cib.xml"), $"<cib><crm_config>{properties}</crm_config><nodes></nodes></cib>");
         (string, string) here = ("OCF_RESKEY_CRM_meta_on_node", "n1");

@@ -198,10 +198,31 @@ internal sealed class HoldVerbTests : IDisposable
     public void a_hold_fails_if_it_is_not_in_the_cib_afterwards()
     {
         _box.Tool("crm_attribute", "exit 0");
+        _box.Cib.Replace("num_updates=\"0\"", "num_updates=\"10000\"");
         Refuses(
             ["n2"],
             "crm_attribute: the hold was not found in the CIB afterwards: see pcmk-kpatch hold, and try again");
         Refuses(["--all"], "not found in the CIB afterwards");
+    }
+
+    // Law 5. Its own copy of the CIB would have the higher epoch then.
+    [Test]
+    public void a_node_that_has_not_joined_writes_nothing([Values("hold --all", "resume")] string command)
+    {
+        var before = _box.Cib.Replace("join=\"member\"", "join=\"pending\"").Text;
+
+        var answer = _box.Verb(command.Split(' '));
+
+        Assert.That((answer.ExitCode, _box.Cib.Text), Is.EqualTo((1, before)), answer.ToString());
+    }
+
+    // Otherwise the empty status of a node that reboots next could count as the newer one.
+    [Test]
+    public void a_change_is_followed_by_many_updates()
+    {
+        Run(["n2"]);
+
+        Assert.That((int?)_box.Cib.Xml.Root!.Attribute("num_updates"), Is.AtLeast(10000));
     }
 
     [Test]

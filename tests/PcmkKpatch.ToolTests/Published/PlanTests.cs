@@ -49,8 +49,9 @@ internal sealed partial class PlanTests : IDisposable
                     "Plan     a run could begin now on n2, n1\n",
                     "Order    n2, n1 (likely)\n",
                     "Expect   4 interruptions: 1 of db, 1 of pinned, 1 of stack, 1 of web\n",
+                    "Trial    n2 carries db, vm, web for 60 s after its run, while n1 waits drained and unpatched\n",
                     "When     now, and at any time\n",
-                    "Takes    about 12 min a node, estimated from the parameters; 24 min for all 2\n",
+                    "Takes    about 12 min a node, estimated from the parameters; 25 min for all 2\n",
                     "Quorum   without this node, 2 of 3 votes remain; quorum requires 2\n",
                     "Kernel   n1, n2, n3: it is not known whether the reboot can wait: ",
                     "\nn1 (this node): kernel 5.14.0-1, no patch in force; kpatch_1_2 is due\n",
@@ -78,7 +79,7 @@ internal sealed partial class PlanTests : IDisposable
             Is.EqualTo(("ready", "n1", true)));
         Assert.That(
             (root.GetProperty("estimated_seconds").GetInt64(), root.GetProperty("estimated_seconds_of_all").GetInt64()),
-            Is.EqualTo((720, 1440)));
+            Is.EqualTo((720, 1500)));
         Assert.That(root.GetProperty("when").GetProperty("now").GetBoolean());
         var node = Node(root, "n1");
         Assert.That(

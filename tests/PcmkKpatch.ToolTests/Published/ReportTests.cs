@@ -256,6 +256,23 @@ internal sealed class ReportTests : IDisposable
                 "Fixes CVE-2023-6817: all that its package's changelog names since 1-2, which was active before"));
     }
 
+    [Test]
+    public void the_report_says_with_which_services_the_patch_was_tried()
+    {
+        var second = Reports.Run("n2", Reports.Begin.AddMinutes(2), Verdict.Patched, "run-2", "n1");
+        var subject = new TrialSubject(second.Patch!.Release, second.Patch.Name);
+        Tell("n1", Reports.Run("n1", Reports.Begin, Verdict.Patched, "run-1", "n2"));
+        Tell("n2", second with { Trial = new Trial("n1", subject, ["db", "web"], true) { Step = TrialStep.Passed } });
+
+        using var report = Json();
+        var trial = report.RootElement.GetProperty("rollouts")[0].GetProperty("trials")[0];
+
+        Assert.That(Words(Report().Output), Does.Contain($"Tried {subject} on n1, with db, web "));
+        Assert.That(Text(trial, "node"), Is.EqualTo("n1"));
+        var services = trial.GetProperty("services").EnumerateArray().Select(name => name.GetString());
+        Assert.That(services, Is.EqualTo(["db", "web"]));
+    }
+
     private void Keep(Run run) => new HistoryFolder(_box.State("history")).Keep(run);
 
     private void Tell(string node, Run run) =>

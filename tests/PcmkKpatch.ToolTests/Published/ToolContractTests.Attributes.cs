@@ -113,6 +113,7 @@ internal sealed partial class ToolContractTests
     [TestCase("Deleted nodes attribute: id=nodes-1-standby name=standby\n")]
     public void clearing_standby_succeeds_with_or_without_output(string output) => WithTools(() =>
     {
+        Install("cibadmin", new Reply(CibAdmin.NoSuchObject, ""));
         Install("crm_attribute", new Reply(0, output));
         Assert.That(new PacemakerCluster(() => "n1").ClearStandby, Throws.Nothing);
     });
@@ -122,6 +123,7 @@ internal sealed partial class ToolContractTests
     public void clearing_a_duplicate_standby_attribute_is_an_error() => WithTools(() =>
     {
         const string Output = "Multiple attributes match name=standby\n  Value: y \t(id=a1)\n  Value: on \t(id=b1)\n";
+        Install("cibadmin", new Reply(CibAdmin.NoSuchObject, ""));
         Install("crm_attribute", new Reply(0, Output));
         Assert.That(
             new PacemakerCluster(() => "n1").ClearStandby,

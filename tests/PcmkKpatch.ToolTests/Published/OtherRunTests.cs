@@ -1,0 +1,125 @@
+using System.Xml.Linq;
+using PcmkKpatch.ToolTests.Support;
+
+namespace PcmkKpatch.ToolTests.Published;
+
+/// <summary>
+/// What "status" and the agent's monitor say about the run of another node, with the real crm_mon, cibadmin and
+/// scheduler. This is n1, and n2 has the token.
+/// </summary>
+[Parallelizable(ParallelScope.All)]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+internal sealed class OtherRunTests : IDisposable
+{
+    private readonly Sandbox _box = new("forecast");
+
+    public OtherRunTests()
+    {
+        _box.Cib.Token = Token.Held("n2", "run-1", "boot", DateTimeOffset.UtcNow).Text;
+        _box.Dc("S_IDLE");
+        _box.Mounts = Sandbox.KernelFiles("5.14.0-1");
+    }
+
+    public void Dispose() => _box.Dispose();
+
+    [Test]
+    public void status_names_a_service_that_only_starts_without_our_standby()
+    {
+        Drain("n1");
+
+        Says("pinned is down, and only starts if the standby of n1 ends", "pcs node unstandby n1");
+    }
+
+    [Test]
+    public void status_names_a_service_that_our_drain_has_stopped_before_the_maintenance_mode([Values] bool isOurs)
+    {
+        var since = DateTimeOffset.UtcNow.AddHours(isOurs ? 0 : 1);
+        _box.Cib.Token = Token.Held("n1", "run-1", "boot", since).Text;
+        Drain("n1");
+        _box.Cib.SetProperty("maintenance-mode", "true");
+
+        if (isOurs)
+            Says("pinned is down: the drain of n1 has stopped it", "pcs property set maintenance-mode=false");
+        else
+            Assert.That(_box.Verb("status").Output, Does.Not.Contain("is down"));
+    }
+
+    [Test]
+    public void status_says_that_the_run_of_another_node_cannot_continue()
+    {
+        var failure = new ToolFailedException("run.journal", null, "Read-only file system");
+        Publishes(AttributeNames.Progress, NodeState.OfFailure(Runs.InPhase(Phase.Soak), failure, true).ToString());
+
+        Says("n2: cannot continue: run.journal: Read-only file system", "run pcmk-kpatch status on n2");
+    }
+
+    [Test]
+    public void status_says_what_the_node_waits_for_in_the_trial()
+    {
+        Publishes(AttributeNames.Progress, "trial: waiting until n1 has carried db with kpatch_1 for 60 s");
+
+        var answer = _box.Verb("status");
+
+        Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
+        Assert.That(answer.Output, Does.StartWith("Rollout  n2 is not patched yet: waiting until n1 has carried db"));
+    }
+
+    [Test]
+    public void a_monitor_notifies_once_if_the_node_is_down_during_its_run([Values] bool isDown)
+    {
+        if (isDown)
+            Simulate("--node-down", "n2");
+        _box.Act("start");
+        _box.Started();
+
+        var notices = Monitor(("OCF_RESKEY_notify", "/usr/bin/true")) + Monitor(("OCF_RESKEY_notify", "/usr/bin/true"));
+
+        Assert.That(notices.Split('\n').Count(line => line.Contains("(token.down)")), Is.EqualTo(isDown ? 1 : 0));
+    }
+
+    [TestCase("run-1", "n1", true)]
+    [TestCase("run-1", "n3", false)]
+    [TestCase("run-0", "n1", false)]
+    public void a_monitor_starts_the_worker_if_that_run_asks_this_node(string run, string node, bool starts)
+    {
+        _box.Mounts += "p=/sys/kernel/livepatch/p; mkdir -p $p; echo 1 >$p/enabled; echo 0 >$p/transition";
+        Publishes(AttributeNames.Trial, new TrialQuestion(run, "1", node, new("5.14.0-1", "p")).Text);
+        _box.Act("start");
+        _box.Started();
+
+        Assert.That(Monitor().Contains("pcmk-kpatch-run.service"), Is.EqualTo(starts));
+    }
+
+    // Returns what it has started.
+    private string Monitor(params (string Name, string Value)[] environment)
+    {
+        _box.Lay(_box.Library("pacemaker/cib/cib.xml"), _box.Cib.Text);
+        _box.Act("monitor", [("OCF_RESKEY_CRM_meta_on_node", "n1"), .. environment]);
+        return _box.Started();
+    }
+
+    private void Publishes(string name, string value) => _box.Tool(
+        "attrd_updater", $"case $* in *{name}) echo 'name=\"{name}\" host=\"n2\" value=\"{value}\"';; esac");
+
+    private void Says(string summary, string remedy)
+    {
+        var answer = _box.Verb("status");
+        Assert.That(answer.ExitCode, Is.EqualTo(2), answer.ToString());
+        Assert.That(answer.Output, Does.StartWith($"Rollout  {summary}").And.Match($"\nTo do    .*{remedy}\n"));
+    }
+
+    private void Drain(string node)
+    {
+        var document = _box.Cib.Xml;
+        document.Descendants("node").Single(one => (string?)one.Attribute("uname") == node).Add(XElement.Parse(
+            "<instance_attributes id=\"ours\"><nvpair id=\"y\" name=\"standby\" value=\"y\"/></instance_attributes>"));
+        document.Save(_box.Cib.Path);
+        Simulate();
+    }
+
+    private void Simulate(params string[] events)
+    {
+        var answer = Shell.Run("crm_simulate", ["-Q", "-S", "-x", _box.Cib.Path, "-O", _box.Cib.Path, .. events]);
+        Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
+    }
+}

@@ -1,0 +1,52 @@
+using PcmkKpatch.ToolTests.Support;
+
+namespace PcmkKpatch.ToolTests.Published;
+
+/// <summary>Whether and where the patch is tried under load (law 12).</summary>
+internal sealed partial class PlanTests
+{
+    [Test]
+    [Category("Gate")]
+    public void a_node_that_is_patched_already_carries_the_services_of_the_next_one()
+    {
+        Says("n2", "idle");
+        _cib.Publish("n3", ("kpatch-patch", "kpatch_1_2"));
+
+        using var report = Json();
+        var trial = report.RootElement.GetProperty("trial");
+
+        Assert.That((Text(trial, "node"), Text(trial, "waiting_node")), Is.EqualTo(("n3", "n1")));
+        Assert.That(trial.GetProperty("is_drained").GetBoolean());
+        Assert.That(trial.GetProperty("services").EnumerateArray().Single().GetString(), Is.EqualTo("stack"));
+    }
+
+    [Test]
+    public void if_no_service_moves_to_the_patched_node_the_next_one_waits_before_its_drain()
+    {
+        Want(Parameters + "order=n2,n1\n");
+        _cib.Publish("n3", ("kpatch-patch", "kpatch_1_2"));
+
+        Assert.That(Plan().Output, Does.Match("\nTrial    n3 carries .*lock.* while n2 waits before its drain\n"));
+    }
+
+    [Test]
+    public void a_trial_that_is_done_is_not_planned_again()
+    {
+        var trial = new Trial("n2", new("5.14.0-1", "kpatch_1_2"), ["web"], true) { Step = TrialStep.Passed };
+        var run = Runs.Full with { Node = "n3", Verdict = Verdict.Patched, Trial = trial };
+        _cib.SetProperty(CibHistory.IdOf("n3"), NodeHistory.Text("n3", [run]));
+        _cib.Publish("n3", ("kpatch-patch", "kpatch_1_2"));
+
+        Assert.That(Plan().Output, Does.Contain("\nTrial    done: n2 has carried web with kpatch_1_2\n"));
+    }
+
+    [TestCase("drain=none\n", "due", "none: with drain=none")]
+    [TestCase("", "idle", "none, because only one node gets the patch")]
+    public void the_plan_says_why_there_is_no_trial(string parameter, string other, string text)
+    {
+        Want(Parameters + parameter);
+        Says("n2", other);
+
+        Assert.That(Plan().Output, Does.Contain($"\nTrial    {text}"));
+    }
+}
