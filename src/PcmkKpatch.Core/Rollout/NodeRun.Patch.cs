@@ -72,13 +72,15 @@ public sealed partial class NodeRun
         }
 
         StartProbation(run);
-        var answer = ports.Kernel.Load(FindFile(run), run.Policy.Loader);
+        var copy = FindFile(run);
+        var answer = ports.Kernel.Load(copy, run.Policy.Loader);
         run = answer.Blocked is { } blocked ? run.WithEvidence(blocked.Evidence) : run;
         // Believe the kernel, not the loader. But kpatch may have begun to remove a patch that stalled.
         if (ports.Kernel.Read().Patch(module.Name) is { } loaded && (loaded.Enabled || !answer.Stalled))
             return StepResult.Wait(run, TimeSpan.Zero, $"{module.Name} is loaded");
+        // You know the original. And the path of the copy is so long that the token would cut off the error.
         var reason = answer.Words.Length > 0
-            ? answer.Words
+            ? answer.Words.Replace(copy.Path, module.Path, StringComparison.Ordinal)
             : "the loader reported success, but the kernel does not have the patch";
         return Fail(run, answer.Stalled ? Verdict.Stalled : Verdict.LoadRefused, reason);
     }
