@@ -129,18 +129,30 @@ public sealed class PatchKeeper(NodePorts ports)
         if (ports.Copies.Find(patch.BuildId) is not { } module)
             return "its file was gone before pcmk-kpatch could copy it";
         var answer = ports.Kernel.Load(module, fallback.Loader);
+        var loaded = WaitForTransition(module.Name, fallback, sleep);
+        if (loaded is { InForce: true })
+            return null;
+        var why = answer.Words.Length > 0
+            ? answer.Words.Replace(module.Path, Path.GetFileName(module.Path), StringComparison.Ordinal)
+            : "its patch transition did not end, or the kernel does not have it";
+        if (loaded is { Enabled: true })
+            ports.Kernel.Disable(module.Name);
+        if (WaitForTransition(module.Name, fallback, sleep) is not null)
+            return $"{why}. It could not be reversed: reboot this node";
+        // A module that is left over would prevent the next run.
+        if (ports.Kernel.Read().Modules.Contains(module.Name))
+            ports.Kernel.Remove(module.Name);
+        return why;
+    }
+
+    // Returns the patch as it is then. Null if the kernel does not have it.
+    private LivePatch? WaitForTransition(string name, Fallback fallback, Action<TimeSpan> sleep)
+    {
         for (var waited = TimeSpan.Zero; ; waited += s_poll)
         {
-            if (ports.Kernel.Read().Patch(module.Name) is not { Enabled: true } loaded)
-                return answer.Words.Length > 0 ? answer.Words : "the kernel does not have it after the load";
-            if (loaded.InForce)
-                return null;
-            if (waited >= fallback.TransitionTimeout)
-            {
-                ports.Kernel.Disable(module.Name);
-                return "its patch transition did not end, and is being reversed";
-            }
-
+            var patch = ports.Kernel.Read().Patch(name);
+            if (patch is null or { InForce: true } || waited >= fallback.TransitionTimeout)
+                return patch;
             sleep(s_poll);
         }
     }

@@ -91,8 +91,20 @@ public sealed class FormerPatchTests
         UntilBack(story).UntilEnded();
 
         Assert.That((story.A.Kernel.View().InForce, story.InOurStandby(story.A)), Is.EqualTo(("none", false)));
-        var notice = story.A.Worker.Notices.Single(notice => notice.Event == Event.PatchNotRestored);
+        Assert.That(story.A.Kernel.View().Modules, Does.Not.Contain(s_first.Name), "it would prevent the next run");
+        var notice = story.A.Worker.Notices.Single(IsNotRestored);
         Assert.That(notice.Why, Does.Contain(s_first.Name));
+    }
+
+    [Test]
+    public void if_that_load_cannot_be_reversed_you_are_told_to_reboot()
+    {
+        var story = WithSecondPatch(LoadOutcome.PanicInLoad);
+        story.A.LoadAtBootOutcome = LoadOutcome.StallForGood;
+
+        UntilBack(story).Until(() => story.A.Worker.Notices.Any(IsNotRestored), "you are notified");
+
+        Assert.That(story.A.Worker.Notices.Single(IsNotRestored).Why, Does.Contain("reboot"));
     }
 
     [Test]
@@ -155,6 +167,8 @@ public sealed class FormerPatchTests
         story.A.NextLoad = load;
         return story;
     }
+
+    private static bool IsNotRestored(Notice notice) => notice.Event == Event.PatchNotRestored;
 
     private static Story UntilBack(Story story) =>
         story.Until(() => !story.A.PoweredOn, "it goes down").Until(() => story.A.Joined, "it is back");
