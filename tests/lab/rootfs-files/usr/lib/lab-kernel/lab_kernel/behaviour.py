@@ -1,12 +1,17 @@
 """The settings of this node's simulated kernel: name=value lines in a file on the node's disk.
 
 They still apply after a reboot, so that a patch that panics does so again when it is loaded again. A module may contain
-settings, too (modinfo lab=...). The node's file overrides them.
+settings, too (modinfo lab=...). The node's file overrides them. But its faults are those of new patches: a patch that was
+in force before they were set loads as well as ever after a reboot.
 """
 
 import os
 
+from . import calls
+
 FILE = "/etc/lab-kernel/behaviour"
+
+FAULTS = ("load", "transition", "after", "taint")
 
 DEFAULTS = {
     "load": "ok",
@@ -34,15 +39,26 @@ def parse(text):
     return found
 
 
+def is_older_than_the_settings(patch: str) -> bool:
+    """True if that patch was in force in an earlier boot, before the node got its settings."""
+    if not patch or not os.path.exists(FILE):
+        return False
+    since, boot = os.stat(FILE).st_mtime, calls.boot_id()
+    return any(entry.get("event") == "patched" and entry["patch"] == patch and entry["time"] < since and entry["boot_id"] != boot
+               for entry in calls.read())
+
+
 class Behaviour:
-    def __init__(self, module_settings=""):
+    def __init__(self, module_settings="", patch: str = ""):
         self._module = parse(module_settings)
+        self._ignored = FAULTS if is_older_than_the_settings(patch) else ()
         self._seen = None
         self._node = {}
 
     def __getitem__(self, name):
         self._refresh()
-        return self._node.get(name) or self._module.get(name) or DEFAULTS[name]
+        of_node = None if name in self._ignored else self._node.get(name)
+        return of_node or self._module.get(name) or DEFAULTS[name]
 
     def seconds(self, name):
         """The setting in seconds, or None if it is not a number (stall, panic)."""

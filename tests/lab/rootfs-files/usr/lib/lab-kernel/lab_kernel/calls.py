@@ -24,6 +24,11 @@ def log(tool, **fields):
         os.close(handle)
 
 
+def read() -> list:
+    with open(FILE) as file:
+        return [json.loads(line) for line in file if line.endswith("\n")]
+
+
 def active_resources():
     """The resources that are active on this node now, from their own state files. Cluster tools would be too slow."""
     return sorted(os.path.basename(path)[:-len(".state")] for kind in ("Dummy", "Stateful") for path in glob.glob(f"/run/{kind}-*.state"))

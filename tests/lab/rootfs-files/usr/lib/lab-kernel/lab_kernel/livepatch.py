@@ -83,7 +83,7 @@ class LivePatching:
     # Requests of insmod and rmmod.
 
     def load(self, name, info, note):
-        behaviour = Behaviour(info.get("lab", ""))
+        behaviour = Behaviour(info.get("lab", ""), name)
         wanted = behaviour["load"]
         if wanted == "panic":
             self._panic(f"{name}: at load")

@@ -76,7 +76,7 @@ class Kernel:
         if kind == "load" and not request["module"]:
             answer = "ENOEXEC"
         elif kind == "load":
-            setting = Behaviour(request["info"].get("lab", ""))["load"]
+            setting = Behaviour(request["info"].get("lab", ""), request["module"])["load"]
             if setting.startswith("slow:"):
                 self._at(float(setting[5:]), lambda: self._reply(connection, self._load(request)))
                 return
@@ -99,7 +99,7 @@ class Kernel:
         if self._panicked:
             return "EIO"
         calls.log("kernel", event="loaded", module=name)
-        for entry in Behaviour(info.get("lab", ""))["after"].split(","):
+        for entry in Behaviour(info.get("lab", ""), name)["after"].split(","):
             kind, _, seconds = entry.partition(":")
             if kind in ("panic", "warn", "oops", "hung"):
                 self._at(float(seconds or 0), lambda kind=kind: self.trouble(kind, f"after the load of {name}"))
