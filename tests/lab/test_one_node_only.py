@@ -39,6 +39,9 @@ def rollout(two_nodes):
         remove_patches(lab, index)
     lab.wait_until("both nodes are online", lambda: lab.online(1) and lab.online(2), 240)
     lab.wait_until("no run is left, and the token is free", lambda: end_runs(two_nodes), 240)
+    for index in two_nodes.nodes:
+        # After a run that was postponed, the node would wait for retry_delay, also with a new patch.
+        lab.on(index, ["rm", "-f", "/var/lib/pcmk-kpatch/last.json"])
     lab.wait_until("all services are active", lambda: all(two_nodes.where(name) for name in SERVICES) and lab.idle())
 
 
