@@ -7,8 +7,6 @@ in force before they were set loads as well as ever after a reboot.
 
 import os
 
-from . import calls
-
 FILE = "/etc/lab-kernel/behaviour"
 
 FAULTS = ("load", "transition", "after", "taint")
@@ -39,19 +37,15 @@ def parse(text):
     return found
 
 
-def is_older_than_the_settings(patch: str) -> bool:
-    """True if that patch was in force in an earlier boot, before the node got its settings."""
-    if not patch or not os.path.exists(FILE):
-        return False
-    since, boot = os.stat(FILE).st_mtime, calls.boot_id()
-    return any(entry.get("event") == "patched" and entry["patch"] == patch and entry["time"] < since and entry["boot_id"] != boot
-               for entry in calls.read())
+def changed_at() -> float:
+    """When the node got its settings; 0 if it has none."""
+    return os.stat(FILE).st_mtime if os.path.exists(FILE) else 0
 
 
 class Behaviour:
-    def __init__(self, module_settings="", patch: str = ""):
+    def __init__(self, module_settings="", is_new: bool = True):
         self._module = parse(module_settings)
-        self._ignored = FAULTS if is_older_than_the_settings(patch) else ()
+        self._ignored = () if is_new else FAULTS
         self._seen = None
         self._node = {}
 

@@ -4,11 +4,19 @@ import os
 import time
 
 from . import calls, sysfs
-from .behaviour import Behaviour
+from .behaviour import Behaviour, changed_at
 
 
 class Refused(Exception):
     """The kernel refuses a request. The message is the name of the error."""
+
+
+def behaviour_of(name: str, info: dict) -> Behaviour:
+    """A patch is not new if it was in force in an earlier boot, before the node got its settings."""
+    since, boot = changed_at(), calls.boot_id()
+    is_old = any(entry.get("event") == "patched" and entry["patch"] == name and entry["time"] < since and entry["boot_id"] != boot
+                 for entry in calls.read())
+    return Behaviour(info.get("lab", ""), is_new=not is_old)
 
 
 class Module:
@@ -83,7 +91,7 @@ class LivePatching:
     # Requests of insmod and rmmod.
 
     def load(self, name, info, note):
-        behaviour = Behaviour(info.get("lab", ""), name)
+        behaviour = behaviour_of(name, info)
         wanted = behaviour["load"]
         if wanted == "panic":
             self._panic(f"{name}: at load")

@@ -7,8 +7,7 @@ import socket
 import time
 
 from . import calls, client, sysfs
-from .behaviour import Behaviour
-from .livepatch import LivePatching, Refused
+from .livepatch import LivePatching, Refused, behaviour_of
 
 # Seconds between two checks of a loaded patch's files. If no patch is loaded, nothing is polled.
 TICK = 0.1
@@ -76,7 +75,7 @@ class Kernel:
         if kind == "load" and not request["module"]:
             answer = "ENOEXEC"
         elif kind == "load":
-            setting = Behaviour(request["info"].get("lab", ""), request["module"])["load"]
+            setting = behaviour_of(request["module"], request["info"])["load"]
             if setting.startswith("slow:"):
                 self._at(float(setting[5:]), lambda: self._reply(connection, self._load(request)))
                 return
@@ -99,7 +98,7 @@ class Kernel:
         if self._panicked:
             return "EIO"
         calls.log("kernel", event="loaded", module=name)
-        for entry in Behaviour(info.get("lab", ""), name)["after"].split(","):
+        for entry in behaviour_of(name, info)["after"].split(","):
             kind, _, seconds = entry.partition(":")
             if kind in ("panic", "warn", "oops", "hung"):
                 self._at(float(seconds or 0), lambda kind=kind: self.trouble(kind, f"after the load of {name}"))
