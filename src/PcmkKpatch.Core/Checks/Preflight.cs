@@ -219,8 +219,9 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
             || TrialSubject.Of(NewKernel, Patch) is not { } wanted || Ports.Host.IsDebugStart)
             return TimeSpan.Zero;
         var planner = new TrialPlanner(Cluster, Ports.Trials.ReadHistories());
-        var untried = planner.FindUntried(Node, wanted, isKernelNew: NewKernel is not null);
-        return untried is null ? TimeSpan.Zero : Policy.Soak;
+        var mayWait = planner.FindSubject(Node, wanted, isKernelNew: NewKernel is not null) is { } subject
+            && (planner.FindPassed(subject) is null || planner.PlanSoak(Node, subject) is not null);
+        return mayWait ? Policy.Soak : TimeSpan.Zero;
     }
 
     // The closed window ends the list. So ask the later checks now: you can fix what they find before the window opens.

@@ -38,9 +38,9 @@ public sealed partial class NodeRun
             return null;
         var planner = new TrialPlanner(view, ports.Trials.ReadHistories());
         var passed = run.Trial is { Step: TrialStep.Passed } ? run.Trial : null;
-        if (planner.FindUntried(run.Node, wanted, run.NewKernel is not null) is not { } subject)
+        if (planner.FindSubject(run.Node, wanted, run.NewKernel is not null) is not { } subject)
             return passed;
-        var underLoad = run.Policy.HasTrials(run.NewKernel is not null)
+        var underLoad = run.Policy.HasTrials(run.NewKernel is not null) && planner.FindPassed(subject) is null
             ? planner.Plan(run.Node, subject, readDrain())
             : null;
         if (passed?.Subject == subject && (passed.IsTried || underLoad is null))

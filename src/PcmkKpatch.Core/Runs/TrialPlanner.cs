@@ -12,18 +12,18 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
     private const string WithoutTrials = "0.1.0";
 
     /// <summary>
-    /// What this node must not get before another one has tried it. Null if it is the first, or if that was done. If
-    /// the others have the new kernel without its patch, this node is the first with the patch.
+    /// What other nodes have got before this one. Null if it is the first. If the others have the new kernel without
+    /// its patch, this node is the first with the patch.
     /// </summary>
-    public TrialSubject? FindUntried(string node, TrialSubject wanted, bool isKernelNew)
+    public TrialSubject? FindSubject(string node, TrialSubject wanted, bool isKernelNew)
     {
         var subject = isKernelNew && FindPatched(node, wanted).Count == 0 ? wanted with { Patch = null } : wanted;
-        return FindPatched(node, subject).Count > 0 && FindPassed(subject) is null ? subject : null;
+        return FindPatched(node, subject).Count > 0 ? subject : null;
     }
 
     /// <summary>The trial for which this node waits. Null if no patched node has anything to carry.</summary>
     /// <param name="node">The node that waits.</param>
-    /// <param name="subject">What <see cref="FindUntried"/> has returned.</param>
+    /// <param name="subject">What <see cref="FindSubject"/> has returned.</param>
     /// <param name="drain">What its drain will do. Null if it is drained already.</param>
     public Trial? Plan(string node, TrialSubject subject, Forecast? drain)
     {
@@ -32,17 +32,14 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
     }
 
     /// <summary>
-    /// The run of the previous node has failed, but the patch stays in force, and you have resumed the rollout. That
-    /// node may not have had its whole soak. So it makes up for that, also with nothing to carry.
+    /// The run of another node has failed, but the patch stays in force, and you have resumed the rollout. That node
+    /// may not have had its whole soak. So it makes up for that, also with nothing to carry. The clocks of the nodes
+    /// cannot tell whether it was the previous one, so each later run waits.
     /// </summary>
-    public Trial? PlanSoak(string node, TrialSubject subject)
-    {
-        var runs = FindPatched(node, subject).Select(patched => (Node: patched, Run: FindLastRun(patched)))
-            .Where(last => last.Run is not null && (subject.Patch is null || last.Run.Patch == subject.Patch)).ToList();
-        return runs.Count > 0 && !runs.Exists(last => last.Run!.IsGood)
-            ? new Trial(runs[0].Node, subject, Services: [], IsDrained: false)
-            : null;
-    }
+    public Trial? PlanSoak(string node, TrialSubject subject) => FindPatched(node, subject)
+        .Where(patched => FindLastRun(patched) is { IsGood: false } last
+            && (subject.Patch is null || last.Patch == subject.Patch))
+        .Select(patched => new Trial(patched, subject, Services: [], IsDrained: false)).FirstOrDefault();
 
     /// <summary>Services that the drain moves to a patched node come first. Then what runs on one already.</summary>
     /// <param name="subject">What is tried.</param>
@@ -70,7 +67,8 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
 
     /// <summary>Another node is still to get what this one has, and nobody has tried it yet.</summary>
     public bool IsAwaited(string node, TrialSubject subject) => FindPassed(subject) is null && view.Nodes.Any(other =>
-        other.IsMember && other.Name != node && !Has(other, subject) && NodeState.Parse(other.State).IsDue != false);
+        other.IsMember && other.Name != node && !Has(other, subject)
+        && NodeState.Parse(other.State) is { IsDue: not false, RunPhase: not Phase.Parked });
 
     /// <summary>
     /// The trial that this rollout has had; null if there was none. The run that waited for it has published it. That

@@ -346,6 +346,19 @@ public sealed class TrialTests
         story.UntilReported(story.B, "waiting until nodea has run with").UntilAllPatched();
     }
 
+    [Test]
+    public void a_soak_that_you_abort_after_the_trial_is_made_up_for_too()
+    {
+        var story = Begin(nodes: 3);
+        story.AtPhase(story.B, Phase.Soak, world => world.Admin.Abort(story.B));
+        story.Until(() => story.B.Disk.Last is not null, "the second run has ended");
+
+        story.World.Admin.Resume();
+
+        story.UntilAllPatched();
+        Assert.That(story.World.Nodes[2].Disk.Last!.TrialTime, Is.AtLeast(s_policy.Soak));
+    }
+
     private static Story Begin(int nodes = 2, LoadOutcome load = LoadOutcome.Accept, Policy? policy = null)
     {
         var story = new Story(new WorldOptions { Nodes = nodes, Policy = policy ?? s_policy });

@@ -57,6 +57,13 @@ internal sealed class NoSecondLoad(World world) : Law(world)
     {
         if (run.Phase == Phase.Release && IsOver(node, run))
             _onProbation.Remove(node);
+        // An administrator has loaded the patch of this run. It has replaced the one before.
+        if (run is { Phase: Phase.Verify, Rehearsal: null, Patch: { } patch } && node.Kernel.HasInForce(patch)
+            && _onProbation.GetValueOrDefault(node, patch.BuildId) != patch.BuildId)
+        {
+            _onProbation[node] = patch.BuildId;
+            _until.Remove(node);
+        }
     }
 
     private static bool IsOver(SimNode node, Run run) =>
