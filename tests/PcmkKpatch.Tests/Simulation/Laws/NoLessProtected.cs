@@ -20,7 +20,8 @@ internal sealed class NoLessProtected(World world) : Law(world)
 
     public override void Journalled(SimNode node, Run run)
     {
-        if (run is not { Rehearsal: null, DrainSince: not null } || node.Disk.Journal?.DrainSince is not null)
+        if (run is not { Rehearsal: null, DrainSince: not null }
+            || node.Disk.Journal is not { Phase: Phase.Gate, DrainSince: null })
             return;
         _before.Remove(node);
         var kernel = node.Kernel.View();

@@ -90,8 +90,9 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     private static bool Carries(SimNode node, string subject, string service) =>
         Has(node, subject) && node.Running.ContainsKey(service);
 
-    private static bool Has(SimNode node, string subject) =>
-        node.PoweredOn && (node.Kernel.Running == subject || node.Kernel.HasInForce(subject));
+    // Some kernels keep a patch beneath a newer one. No service runs its code there, so that node cannot try it.
+    private static bool Has(SimNode node, string subject) => node.PoweredOn && (node.Kernel.Running == subject
+        || (node.Kernel.HasInForce(subject) && node.Kernel.View().InForce.Split(' ').Contains(subject)));
 
     private sealed record Change(SimNode Node, string Boot, string Subject, Run Run, TimeSpan At);
 }
