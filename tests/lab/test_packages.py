@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from packages import KERNEL, Repository
+from packages import Repository
 from rollout import Observer
 
 
@@ -103,4 +103,4 @@ def test_a_run_waits_for_a_locked_dnf_and_names_the_process(rollout, repository)
         lab.on(index, "systemctl stop holder")
     rollout.wait_done()
     assert all(repository.scriptlets(i) == "" for i in rollout.nodes)
-    assert all(KERNEL in " ".join(lab.kernel_calls(i, "insmod")[-1]["argv"]) for i in rollout.nodes)
+    assert [rollout.insertions(i) for i in rollout.nodes] == [1, 1, 1]
