@@ -66,9 +66,8 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
     ];
 
     /// <summary>Another node is still to get what this one has, and nobody has tried it yet.</summary>
-    public bool IsAwaited(string node, TrialSubject subject) => FindPassed(subject) is null && view.Nodes.Any(other =>
-        other.IsMember && other.Name != node && !Has(other, subject)
-        && NodeState.Parse(other.State) is { IsDue: not false, RunPhase: not Phase.Parked });
+    public bool IsAwaited(string node, TrialSubject subject) => FindPassed(subject) is null
+        && view.Nodes.Any(other => other.IsMember && other.Name != node && MayWait(other, subject));
 
     /// <summary>
     /// The trial that this rollout has had; null if there was none. The run that waited for it has published it. That
@@ -88,6 +87,11 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
     /// <summary>False if no worker will ever answer there: the agent is stopped, or too old.</summary>
     public static bool CanAnswer(ClusterView view, string node) =>
         view.FindNodesWithAgent().Contains(node) && view.Node(node)?[AttributeNames.Product] != WithoutTrials;
+
+    // If its run has failed after the trial, it may not have published the patch.
+    private bool MayWait(NodeView node, TrialSubject subject) =>
+        !Has(node, subject) && NodeState.Parse(node.State) is { IsDue: not false, RunPhase: not Phase.Parked }
+        && FindLastRun(node.Name)?.Trial?.Subject.Covers(subject) != true;
 
     // A node only publishes its patch while the cluster is idle. Its run was published together with the free token.
     private bool Has(NodeView node, TrialSubject subject)
