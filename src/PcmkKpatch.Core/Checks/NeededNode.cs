@@ -8,14 +8,15 @@ public sealed class NeededNode(IImpactForecast forecast, Policy policy)
     /// <summary>Something is down, so it matters what the scheduler says. This starts no process.</summary>
     public bool IsAnythingDown(ClusterView view) => Availability.Of(view).FindDown(policy.Stranded()).Count > 0;
 
-    /// <summary>The services that are down, and that Pacemaker would bring up if the node's standby ended.</summary>
+    /// <summary>
+    /// The services that are down, and that Pacemaker would bring up if the node's standby ended. This asks the
+    /// scheduler, so only call it if anything is down.
+    /// </summary>
     /// <param name="node">The node.</param>
     /// <param name="view">The cluster.</param>
     /// <param name="before">The attributes of the node before its drain, as far as they are known.</param>
     public IReadOnlyList<Outage> FindOutages(string node, ClusterView view, IReadOnlyDictionary<string, string> before)
     {
-        if (!IsAnythingDown(view))
-            return [];
         var changed = before.Where(attribute => view.Node(node)?[attribute.Key] != attribute.Value).ToDictionary();
         return Availability.Of(view).FindNeeded(forecast.Return(node, changed), policy.Stranded());
     }

@@ -220,7 +220,7 @@ public sealed partial class NodeRun
     private static TimeSpan FindStepLimit(Run run, Trial trial) => trial.Step switch
     {
         TrialStep.Asked => run.Policy.ConfirmTimeout,
-        TrialStep.Carrying => run.Policy.Soak,
+        TrialStep.Carrying => run.Policy.Soak + s_answerTimeout,
         _ => s_answerTimeout,
     };
 

@@ -250,6 +250,17 @@ public sealed class TrialTests
     }
 
     [Test]
+    public void a_node_that_cannot_watch_the_trial_any_more_returns_unpatched()
+    {
+        var story = InTrial();
+        story.B.FailingTool = ("Trials.ReadMessages", TimeSpan.MaxValue);
+
+        story.Until(() => story.B.Disk.Last is not null, "its run ends");
+
+        ExpectEndOfB(story, Verdict.Refused, TokenState.Free);
+    }
+
+    [Test]
     public void a_patched_node_with_the_last_release_only_has_to_stay_a_member([Values] bool panics)
     {
         var story = Begin(load: panics ? LoadOutcome.PanicUnderLoad : LoadOutcome.Accept);
