@@ -4,7 +4,7 @@ using PcmkKpatch.Tests.Simulation;
 namespace PcmkKpatch.Tests.Suites;
 
 /// <summary>Law 12: a patch is tried under load before a second node gets it.</summary>
-public sealed class TrialTests
+public sealed partial class TrialTests
 {
     private static readonly Policy s_policy = Timing.Policy with
     {
@@ -168,107 +168,6 @@ public sealed class TrialTests
         story.UntilAllPatched();
 
         Assert.That(story.B.Disk.Last!.Trial?.Services, Is.EqualTo(disabled == 1 ? ["app", "db"] : (string[]?)null));
-    }
-
-    [Test]
-    public void a_service_that_does_not_start_with_the_patch_halts_the_rollout()
-    {
-        var story = Begin(nodes: 3);
-        story.World.Cluster.Resources.WillNotStart.Add(("vip", story.A));
-        story.World.Admin.Configure("bans vip", c => c with { Bans = [("vip", "nodec")] });
-        story.AtPhase(story.B, Phase.Drain, world => world.Admin.UndoConfiguration());
-
-        story.UntilEnded();
-
-        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Halted);
-    }
-
-    [Test]
-    public void a_service_that_fails_in_the_trial_halts_the_rollout()
-    {
-        var story = InTrial();
-
-        story.World.Cluster.Resources.Fail(story.A, "vip");
-        story.UntilEnded();
-
-        Assert.That((story.B.PatchIsDue(), story.B.Running.ContainsKey("vip")), Is.EqualTo((true, true)));
-        story = InTrial(nodes: 3);
-        story.World.Cluster.Resources.Fail(story.A, "db");
-        story.UntilEnded();
-        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Halted);
-    }
-
-    [Test]
-    public void if_you_stop_the_cluster_on_the_patched_node_the_run_is_only_postponed(
-        [Values(Phase.Gate, Phase.Trial)] Phase phase, [Values] bool isDrained)
-    {
-        var story = isDrained ? Begin(nodes: 3) : WithoutMoves();
-        story.When(
-            call => call.Node == story.B && call.Node.Disk.Journal is { Trial: not null } run && run.Phase == phase,
-            world => world.Cluster.Membership.StopStack(story.A));
-
-        story.Until(() => story.B.Disk.Last is not null, "its run ends");
-
-        ExpectEndOfB(story, Verdict.Refused, TokenState.Free);
-    }
-
-    [TestCase(Phase.Gate, Verdict.Refused, TokenState.Free, "Trials.")]
-    [TestCase(Phase.Trial, Verdict.TrialFailed, TokenState.Halted, "Trials.")]
-    [TestCase(Phase.Trial, Verdict.TrialFailed, TokenState.Halted, "Health.")]
-    public void no_node_gets_the_patch_if_the_patched_node_does_not_answer(
-        Phase phase, Verdict verdict, TokenState token, string tool)
-    {
-        var story = Begin();
-        story.AtPhase(story.B, phase, _ => story.A.FailingTool = (tool, TimeSpan.MaxValue));
-
-        story.Until(() => story.B.Disk.Last is not null, "its run ends");
-
-        ExpectEndOfB(story, verdict, token);
-    }
-
-    [Test]
-    public void a_patch_that_is_removed_from_the_patched_node_was_not_tried()
-    {
-        var story = InTrial();
-
-        story.A.Disk.Installed = null;
-        story.A.Kernel.LoadAtBoot(SimDisk.Patch(0));
-        story.Until(() => story.B.Disk.Last is not null, "its run ends");
-
-        ExpectEndOfB(story, Verdict.Refused, TokenState.Free);
-    }
-
-    [Test]
-    public void a_drained_node_returns_if_it_cannot_ask_any_more()
-    {
-        var story = Begin();
-        story.AtPhase(story.B, Phase.Trial, _ => story.B.FailingTool = ("Trials.ReadMessages", TimeSpan.MaxValue));
-
-        story.Until(() => story.B.Disk.Last is not null, "its run ends");
-
-        ExpectEndOfB(story, Verdict.Refused, TokenState.Free);
-    }
-
-    [Test]
-    public void a_node_that_cannot_watch_the_trial_any_more_returns_unpatched()
-    {
-        var story = InTrial();
-        story.B.FailingTool = ("Trials.ReadMessages", TimeSpan.MaxValue);
-
-        story.Until(() => story.B.Disk.Last is not null, "its run ends");
-
-        ExpectEndOfB(story, Verdict.Refused, TokenState.Free);
-    }
-
-    [Test]
-    public void a_patched_node_with_the_last_release_only_has_to_stay_a_member([Values] bool panics)
-    {
-        var story = Begin(load: panics ? LoadOutcome.PanicUnderLoad : LoadOutcome.Accept);
-        story.A.IsOldVersion = true;
-
-        story.UntilEnded();
-
-        Assert.That(story.B.Disk.Last!.Verdict, Is.EqualTo(panics ? Verdict.TrialFailed : Verdict.Patched));
     }
 
     [Test]
