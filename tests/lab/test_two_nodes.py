@@ -106,7 +106,12 @@ def test_a_drained_node_runs_the_services_again_if_the_other_one_dies(rollout, l
     lab.wait_until("the services run on node1", lambda: rollout.active()["db"][0] == 1 and rollout.in_standby() == [], 90)
     lab.on(1, ["pcs", "property", "unset", "stonith-action"])
     lab.boot(2)
-    lab.wait_until("node2 is back, and the run ended", lambda: lab.online(2) and rollout.patched(1) and rollout.token() == "free", 240)
+    lab.wait_until("node2 is back", lambda: lab.online(2), 240)
+    rollout.wait_phase(1, "pause")
+    assert rollout.patched(1) and rollout.token().startswith("held node=node1"), "law 12: it serves the rest of its soak"
+    lab.on(1, ["pcmk-kpatch", "abort"], timeout=120)
+    rollout.wait_token("halted")
+    rollout.heal()
 
 
 def test_unstandby_ends_the_run(rollout, long_soak):
