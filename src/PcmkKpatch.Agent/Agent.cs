@@ -15,12 +15,6 @@ internal sealed class Agent(ILogger log)
     private static readonly TimeSpan s_selfCheckInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan s_timeToReturn = TimeSpan.FromMinutes(1);
 
-    private static readonly string[] s_tools =
-    [
-        "crm_mon", "cibadmin", "crm_attribute", "crm_node", "crmadmin", "attrd_updater",
-        "systemctl", "systemd-run", "corosync-cmapctl",
-    ];
-
     // Pacemaker's time limit counts from the start of this process.
     private readonly long _started = Environment.TickCount64;
 
@@ -92,40 +86,12 @@ internal sealed class Agent(ILogger log)
         // No patch is ever loaded on a remote node, so nothing has to be installed there.
         if (OnRemoteNode)
             return ExitCode.Success;
-        if (ProblemOfPrograms(policy) is { } problem)
+        if (Requirements.FindUnsafeProgram(policy) is { } problem)
             return Fail(ExitCode.Permission, problem);
-        return MissingTools(policy) is { } missing ? Fail(ExitCode.NotInstalled, missing) : ExitCode.Success;
+        return Requirements.FindMissingTools(policy) is { } missing
+            ? Fail(ExitCode.NotInstalled, missing)
+            : ExitCode.Success;
     }
-
-    private static string? ProblemOfPrograms(Policy policy)
-    {
-        (string Parameter, string? Path)[] programs =
-            [("health_check", policy.HealthCheck), ("gate_command", policy.GateCommand), ("notify", policy.Notify)];
-        foreach (var (parameter, path) in programs)
-        {
-            if (path is not null && RootOnly.Problem(path) is { } problem)
-                return $"{parameter} is run as root, and {problem}";
-        }
-
-        return null;
-    }
-
-    private static string? MissingTools(Policy policy)
-    {
-        const string Missing = "not installed on this node";
-        if (Parameters.IsPackage(policy.Patch) && NotInstalled(Dnf.Tools) is { Length: > 0 } forPackages)
-            return $"patch=package, but {Missing}: {forPackages}";
-        if (NotInstalled(s_tools) is { Length: > 0 } tools)
-            return $"{Missing}: {tools}; install Pacemaker's command line tools and systemd";
-        if (policy.Loader == Loader.Kpatch && KpatchUtility.Missing is { } needed)
-            return $"loader=kpatch, but {needed} is {Missing}: install it, or set loader=auto";
-        if (Tool.Find("kpatch") is null && Tool.Find("insmod") is null)
-            return "neither kpatch nor insmod is installed on this node: install kpatch (or kmod)";
-        return null;
-    }
-
-    private static string NotInstalled(IEnumerable<string> tools) =>
-        string.Join(", ", tools.Where(tool => Tool.Find(tool) is null));
 
     private ExitCode Start(Policy policy)
     {
