@@ -10,8 +10,8 @@ public sealed partial class NodeRun
     // A pause may last for hours, and each look starts processes.
     private static readonly TimeSpan s_pausePoll = TimeSpan.FromSeconds(10);
 
-    // The node is patched and back in service. Watch it with its load before the next node may begin: for the
-    // parameter pause, or for the rest of its soak if it had to return early (law 12).
+    // The node is patched and back in service. Watch it before the next node may begin: for the parameter pause,
+    // or for the rest of its soak if it had to return early (law 12).
     private StepResult Pause(Run run)
     {
         if (!run.Verdict.IsSuccess())
