@@ -139,6 +139,15 @@ public sealed class TranscriptTests
             story.World.After(TimeSpan.Zero, () => story.B.PowerOff("a power cut")));
     });
 
+    [Test]
+    public void two_nodes_are_rebooted_into_a_new_kernel() =>
+        Play(Story.WithNewKernel(Story.Rebooting with { Nodes = 2 }), _ => { });
+
+    [Test]
+    public void the_patch_is_loaded_although_the_reboot_is_refused() =>
+        Play(Story.WithNewKernel(Story.Rebooting with { Nodes = 2 }), story =>
+            story.World.Nodes.ForEach(node => node.ClusterDisabledAtBoot = true));
+
     private static Story WithoutPatch()
     {
         var story = new Story();
