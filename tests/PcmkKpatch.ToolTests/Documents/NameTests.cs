@@ -94,9 +94,9 @@ public sealed partial class NameTests
     private static bool IsFile(string name) => name.Split('.')[1] is "md" or "service";
 
     [Test]
-    public void every_attribute_and_file_is_on_the_attributes_page()
+    public void every_attribute_and_file_is_in_state_md()
     {
-        var page = Sources.Text("docs", "dev", "attributes.md");
+        var page = Sources.Text("docs", "state.md");
 
         Assert.That(
             Reference.Constants(typeof(AttributeNames))
