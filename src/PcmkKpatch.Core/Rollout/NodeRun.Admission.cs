@@ -105,7 +105,7 @@ public sealed partial class NodeRun
     private StepResult WaitFor(Run run, Issue issue)
     {
         var isAway = issue.Id == Catalogue.FleetAway.Id;
-        run = isAway ? StartWaiting(run) : run with { WaitingSince = null };
+        run = isAway ? run.Waiting(Now) : run with { WaitingSince = null };
         if (isAway && WaitForReturn(run, issue) is { } wait)
             return wait;
         // While the window is closed, there is time for everything but a rehearsal.
@@ -166,10 +166,10 @@ public sealed partial class NodeRun
 
     private StepResult Gate(Run run)
     {
-        if (FindReasonToStop(run, out var token) is { } stop)
+        if (Stops.FindInAnyPhase(run, out var token) is { } stop)
             return Fail(run, stop);
         if (ports.Host.ReadPolicy() is not { } policy)
-            return Fail(run, Verdict.AgentStopped, "the agent was stopped on this node");
+            return Fail(run, Ending.AgentStopped);
         run = run with { Policy = policy, IsByHand = ports.Host.IsDebugStart };
         return run.Trial is { Step: TrialStep.Asked } trial && !run.IsByHand
             ? WaitAtGate(run, trial)
@@ -235,11 +235,11 @@ public sealed partial class NodeRun
         if (view.IsDcIdle)
             return null;
         // Your programs may have taken minutes before that. This time never starts again, so the gate always ends.
-        run = StartWaiting(run);
-        if (Waited(run) > s_idleTimeout)
+        run = run.Waiting(Now);
+        if (run.TimeWaited(Now) > s_idleTimeout)
             return Fail(run, Verdict.Refused, $"the cluster was still moving resources after {Seconds(s_idleTimeout)}");
         return StepResult.Wait(
-            run, PollWhileMoving(Waited(run)), "waiting until the cluster has finished moving resources");
+            run, PollWhileMoving(run.TimeWaited(Now)), "waiting until the cluster has finished moving resources");
     }
 
     // Your programs may have taken minutes. If resources move now, or another node has left since, the forecast is out

@@ -7,14 +7,13 @@ public sealed partial class NodeRun
 {
     private static readonly TimeSpan s_standbyTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan s_publishTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_writeLag = TimeSpan.FromSeconds(10);
 
     // PAF recommends a monitor every 15 seconds.
     private static readonly TimeSpan s_primaryMonitor = TimeSpan.FromSeconds(20);
 
     private StepResult Standby(Run run)
     {
-        if (FindReasonToStop(run) is { } stop)
+        if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
         var standby = ports.Cluster.ReadStandby();
         // It was requested earlier, maybe more than once. So it may be written once more.
@@ -34,7 +33,7 @@ public sealed partial class NodeRun
             return Fail(run, Verdict.DrainFailed, "the attribute standby could not be set");
         // The gate has just asked the DC.
         var view = ports.Cluster.Read(asksDc: false);
-        if (view.Local is { Online: true, Pending: false } && FindLostNode(run, view) is { } lost)
+        if (view.Local is { Online: true, Pending: false } && StopReasons.FindLostNode(run, view) is { } lost)
             return Fail(run, Verdict.Refused, $"{lost} was lost before {run.Node} was drained");
         if (!IsStatePublished(run, view))
             return StepResult.Wait(run, s_readBack, "publishing that this node is about to be drained");
@@ -113,7 +112,7 @@ public sealed partial class NodeRun
 
         // crm_attribute may have been killed while its write was on the way to the DC. If that write arrived after
         // the token was released, the node would stay in standby.
-        return run.IsStandbyPending && Elapsed(run) < s_writeLag
+        return run.IsStandbyPending && Elapsed(run) < RunTimes.WriteLag
             ? StepResult.Wait(run, s_poll, "waiting for a standby that was requested earlier and may still be written")
             : GoToNext(run);
     }
@@ -144,7 +143,7 @@ public sealed partial class NodeRun
     {
         try
         {
-            return FindServicesThatNeedThisNode(run, view) is { Count: > 0 };
+            return Stops.FindNeeded(run, view) is { Count: > 0 };
         }
         catch (ToolFailedException) when (Elapsed(run) > run.Policy.ConfirmTimeout + s_minute)
         {

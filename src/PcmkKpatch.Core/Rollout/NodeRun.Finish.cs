@@ -23,7 +23,7 @@ public sealed partial class NodeRun
             return GoTo(WithPauseTime(run), Phase.Unstandby);
         var isSoaking = Elapsed(run) < run.SoakLeft;
         if (ports.Host.IsAbortRequested())
-            return isSoaking ? Fail(run, Verdict.Aborted, DescribeAbort()) : GoToNext(WithPauseTime(run));
+            return isSoaking ? Fail(run, Verdict.Aborted, Stops.DescribeAbort()) : GoToNext(WithPauseTime(run));
         var health = CheckHealth(run);
         run = NoteHealth(run, health);
         // If you change the parameter during the pause, the new value counts.
@@ -307,8 +307,8 @@ public sealed partial class NodeRun
         var returned = run.Verdict == Verdict.RebootFailed ? run with { Verdict = Verdict.Aborted } : run;
         if (ports.Host.IsAbortRequested())
             return ReturnToService(returned);
-        var view = ReadWhileWaiting(run);
-        if (FindEndOfStandby(run, view) is { } end)
+        var view = Stops.ReadWhileWaiting(run);
+        if (Stops.FindEndOfStandby(run, view) is { } end)
             return ReturnToService(returned with { Reason = $"{run.Reason}; then {end.Reason}" });
         var isDrained = run.Drain != DrainMode.None || run.IsStandbyPending;
         var reason = isDrained ? run.Reason : $"{run.Reason}; its resources are still active there (drain=none)";
@@ -330,7 +330,7 @@ public sealed partial class NodeRun
     // If this is unknown now, the last answer counts. So the node is always reported as parked, and not once more with
     // another text.
     private Run NoteServicesThatNeedThisNode(Run run, ClusterView view) =>
-        Fact.Try(() => FindServicesThatNeedThisNode(run, view)).OrNull() is { } needed
+        Fact.Try(() => Stops.FindNeeded(run, view)).OrNull() is { } needed
             ? run with { NeededFor = string.Join(", ", needed) }
             : run;
 

@@ -16,8 +16,8 @@ public sealed partial class NodeRun
     private StepResult Install(Run run, ClusterView _)
     {
         var (package, path) = (run.Patch!.Package!, run.Patch.Path);
-        bool MustEnd() => FindReasonToStop(run) is not null || (ReadWhileWaiting(run) is var view
-            && (FindEndOfStandby(run, view) ?? FindReasonToReturn(run, view)) is not null);
+        bool MustEnd() =>
+            (Stops.FindInAnyPhase(run) ?? Stops.FindBeforeChange(run, Stops.ReadWhileWaiting(run))) is not null;
         // Install the package even if the file exists: a package manager that was killed leaves files behind.
         if (ports.Packages.Install(package, MustEnd) is { } failure)
         {
@@ -57,12 +57,12 @@ public sealed partial class NodeRun
             return patch.InForce ? GoToNext(run) : WaitForTransition(run, patch);
         }
 
-        if (FindReasonToStop(run) is { } stop)
+        if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
         if (PatchStates.Check(new PatchChoice.Found(module), kernel) == PatchState.NewerInForce)
             return Fail(run, Verdict.Refused, $"a newer patch than {module.Name} was loaded meanwhile");
         var view = ports.Cluster.Read();
-        if ((FindEndOfStandby(run, view) ?? FindReasonToReturn(run, view)) is { } end)
+        if (Stops.FindBeforeChange(run, view) is { } end)
             return Fail(run, end);
         if (CheckBeforeChange(run, kernel, view) is { } issue)
         {
@@ -126,10 +126,10 @@ public sealed partial class NodeRun
         if (!patch.Enabled)
             return Fail(run, Verdict.Stalled, "the patch transition was reversed from outside the run");
         if (ports.Host.IsAbortRequested())
-            return Fail(run, Verdict.Aborted, $"{DescribeAbort()} during the patch transition");
-        run = StartWaiting(run);
+            return Fail(run, Verdict.Aborted, $"{Stops.DescribeAbort()} during the patch transition");
+        run = run.Waiting(Now);
         var transition = ports.Kernel.ReadTransition();
-        if (Waited(run) > run.Policy.TransitionTimeout)
+        if (run.TimeWaited(Now) > run.Policy.TransitionTimeout)
         {
             var timeout = Seconds(run.Policy.TransitionTimeout);
             var reason = $"the patch transition did not end within {timeout}: {transition.Summary}";
@@ -153,8 +153,9 @@ public sealed partial class NodeRun
         // The transition ended after all. Writing 0 to "enabled" now would remove a complete patch.
         if (patch is { InForce: true })
         {
+            const string Stays = "the patch was already in force and stays";
             return run.Verdict == Verdict.Aborted
-                ? ReturnIfHealthy(run with { Reason = $"{DescribeAbort()}; the patch was already in force and stays" })
+                ? ReturnIfHealthy(run with { Reason = $"{Stops.DescribeAbort()}; {Stays}" })
                 : GoTo(run with { Verdict = Verdict.Undecided, Reason = "" }, Phase.Verify);
         }
 
@@ -211,16 +212,16 @@ public sealed partial class NodeRun
     // Watch the patched node for a while before any resource returns to it.
     private StepResult Soak(Run run)
     {
-        if (FindReasonToStop(run) is { } stop)
+        if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
         var kernel = ports.Kernel.Read();
         if (run.Patch is not null && !kernel.HasInForce(run.Patch))
             return FailWithoutPatch(run, kernel);
-        var view = ReadWhileWaiting(run);
-        if (FindEndOfStandby(run, view) is { } end)
+        var view = Stops.ReadWhileWaiting(run);
+        if (Stops.FindEndOfStandby(run, view) is { } end)
             return Fail(run, end);
         var done = Succeed(run);
-        if (FindServicesThatNeedThisNode(run, view) is { Count: > 0 } down)
+        if (Stops.FindNeeded(run, view) is { Count: > 0 } down)
         {
             var why = $"it returned to service early, because only {run.Node} can run {string.Join(", ", down)}";
             var rest = run.Policy.Soak > Elapsed(run) ? run.Policy.Soak - Elapsed(run) : TimeSpan.Zero;
@@ -285,12 +286,12 @@ public sealed partial class NodeRun
             ? null
             : StepResult.Wait(run, s_poll, health.Unknown!);
 
-    private bool IsHealthUnknownForLong(Run run) => Waited(run) > s_healthTimeout;
+    private bool IsHealthUnknownForLong(Run run) => run.TimeWaited(Now) > s_healthTimeout;
 
     private Run NoteHealth(Run run, HealthResult health)
     {
         run = run with { HealthBaseline = health.NextBaseline };
-        return health.Unknown is null ? run with { WaitingSince = null } : StartWaiting(run);
+        return health.Unknown is null ? run with { WaitingSince = null } : run.Waiting(Now);
     }
 
     private StepResult LeaveUnsafeKernel(Run run)
@@ -334,7 +335,7 @@ public sealed partial class NodeRun
     private IEnumerable<HealthProblem> RunHealthCheck(Run run)
     {
         bool IsNeeded() => run.Phase.IsOutOfService()
-            && FindServicesThatNeedThisNode(run, ReadWhileWaiting(run)) is { Count: > 0 };
+            && Stops.FindNeeded(run, Stops.ReadWhileWaiting(run)) is { Count: > 0 };
         if (run.Policy.HealthCheck is { } program && ports.Health.RunCheck(program, IsNeeded) is { } complaint)
             yield return new HealthProblem($"{program}: {complaint}");
     }

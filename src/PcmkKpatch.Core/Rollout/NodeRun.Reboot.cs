@@ -80,13 +80,13 @@ public sealed partial class NodeRun
                 : StepResult.Wait(run, s_poll, $"waiting until {run.Node} has joined the cluster");
         }
 
-        if ((FindReasonToStop(run) ?? FindEndOfStandby(run, view)) is { } end)
+        if ((Stops.FindInAnyPhase(run) ?? Stops.FindEndOfStandby(run, view)) is { } end)
             return Fail(run, end);
         if (!SetRebootToken(run, isRebooting: false))
             return StepResult.Wait(run, s_readBack, $"{run.Node} is back with {planned.To}");
         // Services may need a while after the boot.
         if (RunHealthCheck(run).FirstOrDefault() is { } problem
-            && FindServicesThatNeedThisNode(run, view) is not { Count: > 0 })
+            && Stops.FindNeeded(run, view) is not { Count: > 0 })
         {
             return IsOverdue(run)
                 ? Fail(run, Verdict.Unhealthy, $"unhealthy after the reboot: {problem.Why}")
@@ -135,7 +135,7 @@ public sealed partial class NodeRun
             return $"no usable patch for {kernel.Release} was found before the reboot";
         if (PatchStates.Check(new PatchChoice.Found(patch), kernel) == PatchState.NewerInForce)
             return $"a newer patch than {patch.Name} is in force";
-        if (FindReasonToReturn(run, view) is { } end)
+        if (Stops.FindReasonToReturn(run, view) is { } end)
             return end.Reason;
         var preflight = PreflightOf(run with { Patch = patch, NewKernel = null }, kernel) with { Cluster = view };
         var levels = preflight.Levels;

@@ -14,7 +14,7 @@ public sealed partial class NodeRun
         }
 
         // While the run waits, you may end the standby. Then the node has its services again, so it must not go down.
-        if (FindEndOfStandby(run, ports.Cluster.Read(asksDc: false)) is { } end)
+        if (Stops.FindEndOfStandby(run, ports.Cluster.Read(asksDc: false)) is { } end)
             return ReturnToService(run with { Reason = $"{run.Reason}; then {end.Reason}" });
         if (WaitBeforeRollback(run) is { } wait)
             return wait;
@@ -77,6 +77,6 @@ public sealed partial class NodeRun
         || issue.Id == Catalogue.RebootUnknown.Id;
 
     // The node may only be unhealthy because another one was lost. Until corosync notices that, all seem to be online.
-    private bool IsLossVisible(Run run) => Elapsed(run) >= s_shortWait
+    private bool IsLossVisible(Run run) => Elapsed(run) >= RunTimes.ShortWait
         && ports.Forecast.LossTimes(run.Node).DetectionTime.IsKnown(out var time, out _) && Elapsed(run) >= time;
 }

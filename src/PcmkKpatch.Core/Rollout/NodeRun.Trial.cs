@@ -24,7 +24,7 @@ public sealed partial class NodeRun
     {
         if (run.Trial is { Step: TrialStep.Watched } expected && CountFailures(expected, view) > expected.FailCount
             && expected.Services.Except(TrialPlanner.FindLoad(view, expected.Node)).Any())
-            return Fail(run, FailTrial(expected, $"could not start {string.Join(", ", expected.Services)}"));
+            return Fail(run, Ending.OfTrial(expected, $"could not start {string.Join(", ", expected.Services)}"));
         run = run with { Trial = PlanTrial(run, view, () => null) };
         return run.Trial is { Step: not TrialStep.Passed } trial
             ? GoTo(run with { Trial = trial with { IsDrained = true } }, Phase.Trial)
@@ -66,38 +66,11 @@ public sealed partial class NodeRun
 
     private StepResult WaitForTrial(Run run)
     {
-        if (FindReasonToStop(run) is { } stop)
+        if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
-        var view = ReadWhileWaiting(run);
-        var end = run.Trial!.IsDrained
-            ? FindEndOfStandby(run, view) ?? FindReasonToReturn(run, view)
-            : FindEndBeforeDrain(run, view);
-        end ??= FindCrashInTrial(run, view) ?? FindLossInTrial(run.Trial, view);
-        return end is null ? ContinueTrial(run, view) : Fail(run, end);
+        var view = Stops.ReadWhileWaiting(run);
+        return Stops.FindInTrial(run, view) is { } end ? Fail(run, end) : ContinueTrial(run, view);
     }
-
-    private Ending? FindEndBeforeDrain(Run run, ClusterView view) => FindCrashInTrial(run, view)
-        ?? (ports.Host.ReadPolicy() is null ? new(Verdict.AgentStopped, "the agent was stopped on this node") : null);
-
-    // You have stopped the cluster there, or rebooted that node.
-    private static Ending? FindLossInTrial(Trial trial, ClusterView view) => view.Node(trial.Node) is { IsLost: false }
-        ? null
-        : new Ending(Verdict.Refused, $"{trial.Node} left the cluster in its trial under load");
-
-    // Services move to the patched node from the start of the drain, so a crash counts from then.
-    private static Ending? FindCrashInTrial(Run run, ClusterView view) =>
-        run.Trial is { Step: not (TrialStep.Asked or TrialStep.Passed) } trial && HasCrashed(run, trial, view)
-            ? FailTrial(trial, "crashed")
-            : null;
-
-    // A fence may take less time than one poll. And without fencing, a node that crashed is only offline.
-    private static bool HasCrashed(Run run, Trial trial, ClusterView view) =>
-        view.Node(trial.Node) is { IsLost: true } node
-        && (node.Unclean || node.LastFenced >= run.TokenTaken || (!node.Online && !view.FencingEnabled));
-
-    private static Ending FailTrial(Trial trial, string what) => new(
-        Verdict.TrialFailed,
-        $"{trial.Node} {what} in its trial under load with {trial.Subject}, so no other node gets that");
 
     // The view is only needed after the patched node has answered for the first time.
     private StepResult ContinueTrial(Run run, ClusterView? view)
@@ -106,7 +79,7 @@ public sealed partial class NodeRun
         var answer = Ask(run, trial);
         if (answer?.Problem is { } problem)
         {
-            var failure = FailTrial(trial, "became unhealthy");
+            var failure = Ending.OfTrial(trial, "became unhealthy");
             return Fail(run, failure with { Reason = $"{failure.Reason}: {problem}" });
         }
 
@@ -152,14 +125,14 @@ public sealed partial class NodeRun
         {
             var what = trial.Step == TrialStep.Asked ? "is ready for" : "is healthy after";
             var message = $"waiting until {trial.Node} answers that it {what} its trial under load";
-            return StepResult.Wait(run, waited < s_shortWait ? s_poll : s_idlePoll, message);
+            return StepResult.Wait(run, waited < RunTimes.ShortWait ? s_poll : s_idlePoll, message);
         }
 
         // If no worker runs there, the next monitor of the agent starts one.
         return trial.Step == TrialStep.Asked
             ? Fail(run, Verdict.Refused, $"{trial.Node} did not answer within {Seconds(run.Policy.ConfirmTimeout)} "
                 + "whether it is ready for its trial under load. See pcmk-kpatch status there")
-            : Fail(run, FailTrial(trial, "stopped answering"));
+            : Fail(run, Ending.OfTrial(trial, "stopped answering"));
     }
 
     // If the patched node has nothing to carry after all, the rollout goes on. A later run may have the trial.
@@ -175,7 +148,7 @@ public sealed partial class NodeRun
     {
         var services = string.Join(", ", trial.Services);
         if (CountFailures(trial, view) > trial.FailCount)
-            return Fail(run, FailTrial(trial, $"had a failure of {services}"));
+            return Fail(run, Ending.OfTrial(trial, $"had a failure of {services}"));
         // You may move or disable services. Only those count that stay there all the time.
         List<string> stayed = [.. trial.Services.Intersect(TrialPlanner.FindLoad(view, trial.Node))];
         if (stayed.Count < trial.Services.Count)
@@ -201,7 +174,7 @@ public sealed partial class NodeRun
     // No worker answers there. But corosync does: if that node had crashed, it would not be a member any more by now.
     private bool HasSurvivedSilently(Trial trial) => trial.Boot.Length == 0
         && ports.Forecast.LossTimes(trial.Node).DetectionTime.IsKnown(out var time, out _)
-        && Now.Uptime - trial.Since > time + s_shortWait;
+        && Now.Uptime - trial.Since > time + RunTimes.ShortWait;
 
     // The trial does not count for drain_timeout.
     private StepResult EndTrial(Run run, Trial? result)
@@ -228,7 +201,8 @@ public sealed partial class NodeRun
     private void QuarantineAfterTrial(Run run)
     {
         if (run is not { Verdict: Verdict.TrialFailed, Trial: { Subject.Patch: { } name } trial }
-            || run.Policy.Probation == TimeSpan.Zero || !HasCrashed(run, trial, ports.Cluster.Read(asksDc: false)))
+            || run.Policy.Probation == TimeSpan.Zero
+            || !StopReasons.HasCrashed(run, trial, ports.Cluster.Read(asksDc: false)))
             return;
         var build = (run.NewKernel?.Patch ?? run.Patch)!.BuildId;
         ports.Holds.Quarantine(new Quarantine(trial.Node, trial.Boot, name, build, Now.Wall));

@@ -17,17 +17,18 @@ public sealed partial class NodeRun
         var due = FindDueNodes(run, token, patch, view);
         // A waiting node asks this at each poll. That is too often for forecasts.
         var next = NextNode.Choose(run.Policy.NodeOrder(), token, due, ServiceMap.Of(view));
-        return next == run.Node || Waited(run) > s_turnTimeout ? null : WaitForTurnOf(next, run);
+        return next == run.Node || run.TimeWaited(Now) > s_turnTimeout ? null : WaitForTurnOf(next, run);
     }
 
     // A node that has just joined publishes its quarantine before the cluster is idle. If the cluster stays busy, take
     // the token all the same, because the gate reports that.
     private StepResult? WaitWhileMoving(Run run, ClusterView view)
     {
-        if (view.IsDcIdle || Waited(run) > s_turnTimeout)
+        if (view.IsDcIdle || run.TimeWaited(Now) > s_turnTimeout)
             return null;
-        run = StartWaiting(run);
-        return WaitForNode(run, "the cluster is still moving resources") with { After = PollWhileMoving(Waited(run)) };
+        run = run.Waiting(Now);
+        var poll = PollWhileMoving(run.TimeWaited(Now));
+        return WaitForNode(run, "the cluster is still moving resources") with { After = poll };
     }
 
     // If the token names no node that is due, this is the one with the fewest services. But if a node is held, or was
@@ -64,12 +65,12 @@ public sealed partial class NodeRun
 
     // The last run has just released the token, and publishes in a moment that its node is back in service. If that
     // takes longer, the token was freed by hand. Null then.
-    private StepResult? WaitForReturn(Run run, Issue away) => Waited(run) < s_shortWait
+    private StepResult? WaitForReturn(Run run, Issue away) => run.TimeWaited(Now) < RunTimes.ShortWait
         ? WaitForNode(run, away.Why) with { After = s_poll }
         : null;
 
     private StepResult WaitForTurnOf(string next, Run run) =>
-        WaitForNode(StartWaiting(run), $"it is the turn of {next}");
+        WaitForNode(run.Waiting(Now), $"it is the turn of {next}");
 
     private static StepResult WaitForNode(Run run, string why) =>
         StepResult.Wait(run, s_idlePoll, $"waiting for the token: {why}") with { State = NodeState.WaitingForNode };
@@ -80,7 +81,7 @@ public sealed partial class NodeRun
     {
         var open = FindOpen(run, view);
         var due = FindWaiting(run, view, open).Append(run.Node).ToHashSet();
-        if (!IsNextDue(token, due) && Waited(run) <= s_timeToNotice)
+        if (!IsNextDue(token, due) && run.TimeWaited(Now) <= s_timeToNotice)
             due.UnionWith(FindUnaware(patch, view, open));
         return due;
     }

@@ -17,6 +17,9 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     // A step may take minutes, because it starts your own programs. So a phase is timed from its real beginning.
     private Moment Now => clock();
 
+    // The parts answer questions. Only this class changes a phase or a verdict.
+    private StopReasons Stops => new(ports.Host, ports.Tokens, ports.Rehearsals, ports.Cluster, ports.Forecast, clock);
+
     /// <summary>Tries the run's phase once.</summary>
     /// <exception cref="ToolFailedException">Try the same step again later.</exception>
     public StepResult Step(Run run)
@@ -35,7 +38,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         // An abort on the way back does nothing more than halt the rollout.
         if (run is { Phase: Phase.Release, IsReleaseRetry: false, TokenRelease: not TokenRelease.Begun }
             && !run.Verdict.Halts() && ports.Host.IsAbortRequested())
-            run = run with { Verdict = Verdict.Aborted, Reason = $"{DescribeAbort()}; {run.Reason}" };
+            run = run with { Verdict = Verdict.Aborted, Reason = $"{Stops.DescribeAbort()}; {run.Reason}" };
 
         try
         {
@@ -76,11 +79,11 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     // First ask whether the run may continue. An abort works even if the cluster cannot be read.
     private StepResult TryUnlessEnded(Run run, Func<Run, ClusterView, StepResult> phase)
     {
-        if (FindReasonToStop(run) is { } stop)
+        if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
-        var isSlowDrain = run.Phase == Phase.Drain && Elapsed(run) >= s_shortWait;
-        var view = isSlowDrain ? ReadWhileWaiting(run) : ports.Cluster.Read();
-        var end = FindEndOfStandby(run, view) ?? FindReasonToReturn(run, view);
+        var isSlowDrain = run.Phase == Phase.Drain && Elapsed(run) >= RunTimes.ShortWait;
+        var view = isSlowDrain ? Stops.ReadWhileWaiting(run) : ports.Cluster.Read();
+        var end = Stops.FindBeforeChange(run, view);
         return end is null ? phase(run, view) : Fail(run, end);
     }
 
@@ -208,13 +211,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private static readonly TimeSpan s_idlePoll = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_movePoll = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_usualMove = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_shortWait = TimeSpan.FromSeconds(10);
 
-    private TimeSpan Elapsed(Run run) => Now.Uptime - run.PhaseSince;
-
-    private Run StartWaiting(Run run) => run with { WaitingSince = run.WaitingSince ?? Now.Uptime };
-
-    private TimeSpan Waited(Run run) => Now.Uptime - (run.WaitingSince ?? Now.Uptime);
+    private TimeSpan Elapsed(Run run) => run.TimeInPhase(Now);
 
     // While resources move. Most need only a moment. If it takes long, read less often, because the DC logs each
     // question.
@@ -222,7 +220,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     {
         if (waited < s_usualMove)
             return s_movePoll;
-        return waited < s_shortWait ? s_poll : s_idlePoll;
+        return waited < RunTimes.ShortWait ? s_poll : s_idlePoll;
     }
 
     private static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0} s";
@@ -240,7 +238,4 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     };
 
     private static TokenUse UseOfToken(Run run) => run.Rehearsal is null ? TokenUse.Run : TokenUse.Rehearsal;
-
-    // Why a run cannot continue.
-    private sealed record Ending(Verdict Verdict, string Reason);
 }
