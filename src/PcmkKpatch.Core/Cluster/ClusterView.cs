@@ -53,6 +53,9 @@ public sealed record ClusterView
 
     public NodeView? Node(string name) => Nodes.FirstOrDefault(node => node.Name == name);
 
+    public IEnumerable<NodeView> FindOthersInService() =>
+        Nodes.Where(node => node.IsInService && node.Name != LocalNode);
+
     /// <summary>The names of the nodes on which our agent is started.</summary>
     public IReadOnlySet<string> FindNodesWithAgent() =>
         Resources.Where(r => r is { IsOurs: true, Active: true }).SelectMany(r => r.Nodes).ToHashSet();

@@ -192,7 +192,7 @@ public sealed partial class NodeRun
             return Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, reason, UseOfToken(run));
         }
 
-        return run.HasPrivateToken ? null : Token.FreeFor(ChooseNextNode(run));
+        return run.HasPrivateToken ? null : Token.FreeFor(Turns.ChooseNextNode(run));
     }
 
     // The token is released, but the side of a partition that loses would undo this when the sides meet. So the run

@@ -20,6 +20,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     // The parts answer questions. Only this class changes a phase or a verdict.
     private StopReasons Stops => new(ports.Host, ports.Tokens, ports.Rehearsals, ports.Cluster, ports.Forecast, clock);
 
+    private TurnOrder Turns => new(ports.Host, ports.Cluster, ports.Forecast, ports.Rehearsals, clock);
+
     /// <summary>Tries the run's phase once.</summary>
     /// <exception cref="ToolFailedException">Try the same step again later.</exception>
     public StepResult Step(Run run)

@@ -1,7 +1,8 @@
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>Whose turn it is: which node takes the free token next.</summary>
-public sealed partial class NodeRun
+internal sealed class TurnOrder(
+    IHost host, ICluster cluster, IImpactForecast forecast, IRehearsalStore rehearsals, Func<Moment> clock)
 {
     // The parameter "order" is a preference, not a lock. So a node does not wait forever for the one before it.
     private static readonly TimeSpan s_turnTimeout = TimeSpan.FromSeconds(60);
@@ -9,46 +10,41 @@ public sealed partial class NodeRun
     // The agent's monitor looks every 30 seconds.
     private static readonly TimeSpan s_timeToNotice = TimeSpan.FromSeconds(45);
 
-    private StepResult? WaitForTurn(Run run, Token? token, PatchModule? patch, ClusterView view)
+    /// <summary>The run has waited so long for its turn that it takes the token as soon as it can.</summary>
+    public bool HasWaitedEnough(Run run) => run.TimeWaited(clock()) > s_turnTimeout;
+
+    /// <summary>The other node whose turn it is. Null if this one may take the token.</summary>
+    public string? FindNodeAhead(Run run, Token? token, PatchModule? patch, ClusterView view)
     {
         // You asked for this node.
-        if (ports.Host.IsDebugStart)
+        if (host.IsDebugStart)
             return null;
         var due = FindDueNodes(run, token, patch, view);
         // A waiting node asks this at each poll. That is too often for forecasts.
         var next = NextNode.Choose(run.Policy.NodeOrder(), token, due, ServiceMap.Of(view));
-        return next == run.Node || run.TimeWaited(Now) > s_turnTimeout ? null : WaitForTurnOf(next, run);
+        return next == run.Node || HasWaitedEnough(run) ? null : next;
     }
 
-    // A node that has just joined publishes its quarantine before the cluster is idle. If the cluster stays busy, take
-    // the token all the same, because the gate reports that.
-    private StepResult? WaitWhileMoving(Run run, ClusterView view)
+    /// <summary>
+    /// If the token names no node that is due, this is the one with the fewest services. But if a node is held, or was
+    /// patched before a halt, services can move there and stay. Then another node may be the better one.
+    /// </summary>
+    /// <returns>That node, according to the scheduler's forecasts. Null if this one should begin.</returns>
+    public string? FindBetterNode(Run run, Token? token, PatchModule? patch, ClusterView view)
     {
-        if (view.IsDcIdle || run.TimeWaited(Now) > s_turnTimeout)
-            return null;
-        run = run.Waiting(Now);
-        var poll = PollWhileMoving(run.TimeWaited(Now));
-        return WaitForNode(run, "the cluster is still moving resources") with { After = poll };
-    }
-
-    // If the token names no node that is due, this is the one with the fewest services. But if a node is held, or was
-    // patched before a halt, services can move there and stay. Then another node may be the better one: simulate that.
-    private StepResult? LetBetterNodeBegin(Run run, Token? token, PatchModule? patch, ClusterView view)
-    {
-        if (token is null || ports.Host.IsDebugStart)
+        if (token is null || host.IsDebugStart)
             return null;
         var due = FindDueNodes(run, token, patch, view);
         if (IsNextDue(token, due) || !NextNode.NeedsForecasts(view, due))
             return null;
-        var next = ChooseNextNode(run, view, due) ?? run.Node;
-        return next != run.Node && ports.Tokens.Swap(token, Token.FreeFor(next)) ? WaitForTurnOf(next, run) : null;
+        return ChooseNextNode(run, view, due) is { } next && next != run.Node ? next : null;
     }
 
-    // A node that ends its run knows best that the cluster is at rest, so it chooses for all. Null if any may be next,
-    // or if this is unknown: the token must be released all the same.
-    private string? ChooseNextNode(Run run) => Fact.Try(() =>
+    /// <summary>A node that ends its run knows best that the cluster is at rest, so it chooses for all.</summary>
+    /// <returns>Null if any may be next, or if this is unknown: the token must be released all the same.</returns>
+    public string? ChooseNextNode(Run run) => Fact.Try(() =>
     {
-        var view = ports.Cluster.Read(asksDc: false);
+        var view = cluster.Read(asksDc: false);
         return ChooseNextNode(run, view, [.. FindWaiting(run, view, FindOpen(run, view))]);
     }).OrNull();
 
@@ -58,22 +54,10 @@ public sealed partial class NodeRun
         if (due.Count < 2)
             return null;
         Func<IEnumerable<string>, IEnumerable<Forecast>>? drainEach =
-            run.Drain == DrainMode.None ? null : ports.Forecast.DrainEach;
+            run.Drain == DrainMode.None ? null : forecast.DrainEach;
         return Fact.Try(() => NextNode.Choose(run.Policy.NodeOrder(), token: null, due, ServiceMap.Of(view), drainEach))
             .OrNull();
     }
-
-    // The last run has just released the token, and publishes in a moment that its node is back in service. If that
-    // takes longer, the token was freed by hand. Null then.
-    private StepResult? WaitForReturn(Run run, Issue away) => run.TimeWaited(Now) < RunTimes.ShortWait
-        ? WaitForNode(run, away.Why) with { After = s_poll }
-        : null;
-
-    private StepResult WaitForTurnOf(string next, Run run) =>
-        WaitForNode(run.Waiting(Now), $"it is the turn of {next}");
-
-    private static StepResult WaitForNode(Run run, string why) =>
-        StepResult.Wait(run, s_idlePoll, $"waiting for the token: {why}") with { State = NodeState.WaitingForNode };
 
     // This node, and the others on which something is due. If nobody has chosen one of them, some may not have noticed
     // yet that something is due.
@@ -81,7 +65,7 @@ public sealed partial class NodeRun
     {
         var open = FindOpen(run, view);
         var due = FindWaiting(run, view, open).Append(run.Node).ToHashSet();
-        if (!IsNextDue(token, due) && run.TimeWaited(Now) <= s_timeToNotice)
+        if (!IsNextDue(token, due) && run.TimeWaited(clock()) <= s_timeToNotice)
             due.UnionWith(FindUnaware(patch, view, open));
         return due;
     }
@@ -92,14 +76,14 @@ public sealed partial class NodeRun
     // The other nodes that would take the token now. In a rehearsal, those that have taken part wait for its end.
     private static IEnumerable<string> FindWaiting(Run run, ClusterView view, IReadOnlyList<string> open)
     {
-        var waiting = FindOthers(view).Where(node => NodeState.Parse(node.State).IsWaitingForToken)
+        var waiting = view.FindOthersInService().Where(node => NodeState.Parse(node.State).IsWaitingForToken)
             .Select(node => node.Name);
         return run.Rehearsal is null ? waiting : waiting.Intersect(open);
     }
 
     // The other nodes that say that nothing is due, but lack this patch or have not taken part in this rehearsal.
     private static IEnumerable<string> FindUnaware(PatchModule? patch, ClusterView view, IReadOnlyList<string> open) =>
-        FindOthers(view).Where(node => IsUnaware(node, patch, open)).Select(node => node.Name);
+        view.FindOthersInService().Where(node => IsUnaware(node, patch, open)).Select(node => node.Name);
 
     private static bool IsUnaware(NodeView node, PatchModule? patch, IReadOnlyList<string> open)
     {
@@ -118,10 +102,7 @@ public sealed partial class NodeRun
 
     // The nodes that have not taken part in this rehearsal yet. None in a real run.
     private IReadOnlyList<string> FindOpen(Run run, ClusterView view) =>
-        run.Rehearsal is not null && ports.Rehearsals.Read() is { } request
+        run.Rehearsal is not null && rehearsals.Read() is { } request
             ? RehearsalOutcome.FindOpen(request, view)
             : [];
-
-    private static IEnumerable<NodeView> FindOthers(ClusterView view) =>
-        view.Nodes.Where(node => node.IsInService && node.Name != view.LocalNode);
 }
