@@ -129,7 +129,7 @@ public sealed partial class NodeRun
         if (view.Local is not { Online: true, Pending: false })
             return isLate ? null : StepResult.Wait(run, s_poll, $"waiting until {run.Node} has joined the cluster");
         if (run.Verdict != Verdict.NodeDown || ports.Host.IsAbortRequested()
-            || RunHealthCheck(run).FirstOrDefault() is not { } problem)
+            || Watch.RunProgram(run) is not { } problem)
             return null;
         if (IsNeededAfterCrash(run, view))
             return null;
@@ -222,8 +222,8 @@ public sealed partial class NodeRun
 
         if (!run.Verdict.IsSuccessOrRehearsed())
             return GoToNext(run);
-        var health = CheckHealth(run);
-        run = NoteHealth(run, health);
+        var health = Watch.Check(run);
+        run = Watch.Note(run, health);
         if (health.Problems.Count == 0 && health.Unknown is { } unknown && !IsOverdue(run))
             return StepResult.Wait(run, s_idlePoll, unknown);
         if (health.IsGood)

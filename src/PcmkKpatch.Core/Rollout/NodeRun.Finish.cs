@@ -24,12 +24,12 @@ public sealed partial class NodeRun
         var isSoaking = Elapsed(run) < run.SoakLeft;
         if (ports.Host.IsAbortRequested())
             return isSoaking ? Fail(run, Verdict.Aborted, Stops.DescribeAbort()) : GoToNext(WithPauseTime(run));
-        var health = CheckHealth(run);
-        run = NoteHealth(run, health);
+        var health = Watch.Check(run);
+        run = Watch.Note(run, health);
         // If you change the parameter during the pause, the new value counts.
         var pause = (ports.Host.ReadPolicy() ?? run.Policy).Pause;
         var left = (pause > run.SoakLeft ? pause : run.SoakLeft) - Elapsed(run);
-        if (health.Problems.Count > 0 || (left < -s_healthTimeout && IsHealthUnknownForLong(run)))
+        if (health.Problems.Count > 0 || (left < -HealthWatch.LongestUnknown && Watch.IsUnknownForLong(run)))
             return FailUnhealthy(run, health, isSoaking ? "in the rest of its soak" : "during its pause");
         if (left > TimeSpan.Zero)
         {
@@ -48,8 +48,8 @@ public sealed partial class NodeRun
     // The pause is over, but the token cannot be read.
     private StepResult EndPause(Run run)
     {
-        var health = CheckHealth(run);
-        run = NoteHealth(run, health);
+        var health = Watch.Check(run);
+        run = Watch.Note(run, health);
         if (health.IsGood)
             return GoToNext(WithPauseTime(run));
         return WaitForHealth(run, health) ?? FailUnhealthy(run, health, "during its pause");

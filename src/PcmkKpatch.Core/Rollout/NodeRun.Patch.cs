@@ -7,7 +7,6 @@ public sealed partial class NodeRun
 {
     private static readonly TimeSpan s_installTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_reverseTimeout = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan s_healthTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_rebootTimeout = TimeSpan.FromMinutes(10);
 
     // The kernel itself only retries the remaining tasks once a second.
@@ -35,7 +34,7 @@ public sealed partial class NodeRun
     private StepResult ContinueToLoad(Run run)
     {
         // The gate has just asked your health_check.
-        if (run.Phase != Phase.Gate && RunHealthCheck(run).FirstOrDefault() is { } problem)
+        if (run.Phase != Phase.Gate && Watch.RunProgram(run) is { } problem)
             return Fail(run, Verdict.LoadRefused, $"not loaded: {problem.Why}");
         // The load may crash the node.
         ports.Cluster.BumpCibVersion();
@@ -196,8 +195,8 @@ public sealed partial class NodeRun
             return Fail(run, Verdict.Unhealthy, reason);
         }
 
-        var health = CheckHealth(run);
-        run = NoteHealth(run, health);
+        var health = Watch.Check(run);
+        run = Watch.Note(run, health);
         if (health.IsGood)
         {
             var reason = "everything went as in a real run, but no patch was loaded";
@@ -228,9 +227,9 @@ public sealed partial class NodeRun
             return ReturnIfHealthy(done with { Reason = $"{done.Reason}; {why}", SoakLeft = rest });
         }
 
-        var health = CheckHealth(run);
-        run = NoteHealth(run, health);
-        var isTooLate = Elapsed(run) > run.Policy.Soak + s_healthTimeout && IsHealthUnknownForLong(run);
+        var health = Watch.Check(run);
+        run = Watch.Note(run, health);
+        var isTooLate = Elapsed(run) > run.Policy.Soak + HealthWatch.LongestUnknown && Watch.IsUnknownForLong(run);
         if (health.Problems.Count > 0 || isTooLate)
             return FailUnhealthy(run, health, run.Patch is null ? "after the reboot" : "after the load");
         var left = run.Policy.Soak - Elapsed(run);
@@ -256,7 +255,7 @@ public sealed partial class NodeRun
         var kernel = ports.Kernel.Read();
         if (run.Patch is not null && !kernel.HasInForce(run.Patch))
             return FailWithoutPatch(run, kernel);
-        if (RunHealthCheck(run).FirstOrDefault() is { } problem)
+        if (Watch.RunProgram(run) is { } problem)
             return Fail(run, Verdict.Unhealthy, $"unhealthy after the load: {problem.Why}");
         return ReturnIfHealthy(Succeed(run));
     }
@@ -272,8 +271,8 @@ public sealed partial class NodeRun
     // The kernel was changed, and stays as it is now. If it has reported an error since, the node does not return.
     private StepResult ReturnIfHealthy(Run run)
     {
-        var health = CheckKernelHealth(run);
-        run = NoteHealth(run, health);
+        var health = Watch.CheckKernel(run);
+        run = Watch.Note(run, health);
         if (health.IsGood)
             return ReturnToService(run);
         return WaitForHealth(run, health) ?? FailUnhealthy(run, health, "after the load");
@@ -282,17 +281,9 @@ public sealed partial class NodeRun
     // A tool that fails once must not park the node, or halt the rollout, however long the phase has taken. Null if the
     // node is unhealthy, or if its health was unknown for too long.
     private StepResult? WaitForHealth(Run run, HealthResult health) =>
-        health.Problems.Count > 0 || IsHealthUnknownForLong(run)
+        health.Problems.Count > 0 || Watch.IsUnknownForLong(run)
             ? null
             : StepResult.Wait(run, s_poll, health.Unknown!);
-
-    private bool IsHealthUnknownForLong(Run run) => run.TimeWaited(Now) > s_healthTimeout;
-
-    private Run NoteHealth(Run run, HealthResult health)
-    {
-        run = run with { HealthBaseline = health.NextBaseline };
-        return health.Unknown is null ? run with { WaitingSince = null } : run.Waiting(Now);
-    }
 
     private StepResult LeaveUnsafeKernel(Run run)
     {
@@ -309,35 +300,6 @@ public sealed partial class NodeRun
     {
         ports.Host.ClearAbort();
         return GoTo(run, phase);
-    }
-
-    // The kernel, systemd and corosync, compared with the moment before the load. A good result is the next baseline.
-    private HealthResult CheckKernelHealth(Run run)
-    {
-        if (run.HealthBaseline is not { } before)
-            return new HealthResult([], null, null);
-        var health = ports.Health.ReadSince(before);
-        var mayBeDlm = run.Patch is not null && DlmWarnings.MayBeIn(health.KernelLog);
-        var patch = mayBeDlm ? ports.Kernel.Read().Patch(run.Patch!.Name) : null;
-        var problems = Health.Check(before, health, patch);
-        var unknown = health.Unknown.Count == 0 ? null : $"the node's health could not be read: {health.Unknown[0]}";
-        return new HealthResult(problems, unknown, problems.Count == 0 ? before.After(health) : before);
-    }
-
-    // The same, and your own health_check.
-    private HealthResult CheckHealth(Run run)
-    {
-        var health = CheckKernelHealth(run);
-        return health with { Problems = [.. health.Problems, .. RunHealthCheck(run)] };
-    }
-
-    // The check ends early if only this drained node can run a service that is down (law 10).
-    private IEnumerable<HealthProblem> RunHealthCheck(Run run)
-    {
-        bool IsNeeded() => run.Phase.IsOutOfService()
-            && Stops.FindNeeded(run, Stops.ReadWhileWaiting(run)) is { Count: > 0 };
-        if (run.Policy.HealthCheck is { } program && ports.Health.RunCheck(program, IsNeeded) is { } complaint)
-            yield return new HealthProblem($"{program}: {complaint}");
     }
 
     private StepResult FailUnhealthy(Run run, HealthResult health, string when)
@@ -364,10 +326,4 @@ public sealed partial class NodeRun
 
     private static IReadOnlyList<string> FindPatchesInForce(KernelView kernel) =>
         [.. kernel.Patches.Where(patch => patch.InForce).Select(patch => patch.Name).Order(StringComparer.Ordinal)];
-
-    private sealed record HealthResult(
-        IReadOnlyList<HealthProblem> Problems, string? Unknown, HealthBaseline? NextBaseline)
-    {
-        public bool IsGood => Problems.Count == 0 && Unknown is null;
-    }
 }

@@ -85,7 +85,7 @@ public sealed partial class NodeRun
         if (!SetRebootToken(run, isRebooting: false))
             return StepResult.Wait(run, s_readBack, $"{run.Node} is back with {planned.To}");
         // Services may need a while after the boot.
-        if (RunHealthCheck(run).FirstOrDefault() is { } problem
+        if (Watch.RunProgram(run) is { } problem
             && Stops.FindNeeded(run, view) is not { Count: > 0 })
         {
             return IsOverdue(run)

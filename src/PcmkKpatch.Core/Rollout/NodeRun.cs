@@ -22,6 +22,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
 
     private TurnOrder Turns => new(ports.Host, ports.Cluster, ports.Forecast, ports.Rehearsals, clock);
 
+    private HealthWatch Watch => new(ports.Health, ports.Kernel, Stops, clock);
+
     /// <summary>Tries the run's phase once.</summary>
     /// <exception cref="ToolFailedException">Try the same step again later.</exception>
     public StepResult Step(Run run)
@@ -191,7 +193,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         // The checks before the load have less time.
         Phase.Load => TimeLeftToDrain(run) + run.Policy.TransitionTimeout,
         // In a real run, this phase only reads the kernel.
-        Phase.Verify when run.Rehearsal is not null => s_healthTimeout,
+        Phase.Verify when run.Rehearsal is not null => HealthWatch.LongestUnknown,
         Phase.Soak => run.Policy.Soak,
         Phase.Pause => FindPauseLimit(run),
         Phase.Persist => s_persistTimeout,
