@@ -130,7 +130,7 @@ public sealed partial class NodeRun
             return GoTo(run, Phase.Unstandby);
         if (ChooseDefaultKernel(run) is { } step)
             return step;
-        SetEndOfProbation(run);
+        Probation.SetEnd(run, AwaitsTrial);
         if (IsSuccess(run))
             new PatchKeeper(ports).NoteSuccess();
         var failedDrains = CountFailedDrains(run);
@@ -262,37 +262,6 @@ public sealed partial class NodeRun
 
     private static bool IsNewTask(Run last, Run run) =>
         last.Policy != run.Policy || (last.Patch is { } patch && run.Patch?.IsBuild(patch.BuildId) == false);
-
-    // A patch that stays in force stays on probation: if the node crashes soon, it is probably the cause.
-    private void SetEndOfProbation(Run run)
-    {
-        if (ports.Probation.Read() is not { } probation || (probation.Boot == run.Boot && probation.EndsAt is not null))
-            return;
-        // The node crashed with it. This run only repeats the end of an older one, or the disk was full before.
-        if (probation.Boot != run.Boot)
-        {
-            Quarantine(probation, mayFail: false);
-            return;
-        }
-
-        var isInForce = ports.Kernel.Read().Patches.Any(patch => patch.InForce && patch.Name == probation.Patch);
-        if (isInForce && run.Policy.Probation > TimeSpan.Zero)
-            SetEnd(run, probation);
-        else
-            ports.Probation.Clear();
-    }
-
-    private void SetEnd(Run run, PatchProbation probation)
-    {
-        try
-        {
-            ports.Probation.SetEnd(probation, run.Policy.Probation, Now.Uptime, AwaitsTrial(run));
-        }
-        catch (ToolFailedException) when (Elapsed(run) > s_minute)
-        {
-            // Other nodes wait for the token. The probation goes on, and the next worker sets its end.
-        }
-    }
 
     // The next node will try under load what this run has put on its node.
     private bool AwaitsTrial(Run run) => TrialSubject.Of(run.NewKernel, run.Patch) is { } wanted

@@ -51,8 +51,8 @@ public sealed partial class NodeRun
         if (kernel.Patch(module.Name) is { } patch && module.IsBuild(patch.BuildId))
         {
             // This run is responsible for the patch from now on, also if another program loaded it.
-            if (WasLoaderStarted(run) != true)
-                StartProbation(run);
+            if (Probation.WasStarted(run) != true)
+                Probation.Start(run);
             return patch.InForce ? GoToNext(run) : WaitForTransition(run, patch);
         }
 
@@ -70,7 +70,7 @@ public sealed partial class NodeRun
                 : StepResult.Wait(run, s_poll, issue.Why);
         }
 
-        StartProbation(run);
+        Probation.Start(run);
         var copy = FindFile(run);
         var answer = ports.Kernel.Load(copy, run.Policy.Loader);
         run = answer.Blocked is { } blocked ? run.WithEvidence(blocked.Evidence) : run;
@@ -82,15 +82,6 @@ public sealed partial class NodeRun
             ? answer.Words.Replace(copy.Path, module.Path, StringComparison.Ordinal)
             : "the loader reported success, but the kernel does not have the patch";
         return Fail(run, answer.Stalled ? Verdict.Stalled : Verdict.LoadRefused, reason);
-    }
-
-    private void StartProbation(Run run)
-    {
-        // The node may have crashed during this run's reboot, with an earlier patch on probation. If the disk was full
-        // then, its file is still there, and must not be lost.
-        if (run.NewKernel is not null && ports.Probation.Read() is { } earlier && earlier.Boot != run.Boot)
-            Quarantine(earlier, mayFail: false);
-        ports.Probation.Start(new PatchProbation(run.Boot, run.Patch!.Name, run.Patch.BuildId));
     }
 
     // The last look before the load or the reboot (law 3): the cluster is complete and idle, the node is drained, the
@@ -113,12 +104,6 @@ public sealed partial class NodeRun
     // A drained node only waits for what can pass. What is wrong with the patch or the kernel stays until you fix it.
     private static bool CanPass(Issue issue) =>
         issue.Id == Catalogue.KernelTransition.Id || issue.Id.Split('.')[0] is not ("patch" or "kernel");
-
-    // The probation is noted right before the loader starts. An earlier try of this step may have come that far. Null
-    // if it cannot be read: then note it again, and if the run fails, look in the kernel for what is left of a load.
-    private bool? WasLoaderStarted(Run run) => Fact.Try(ports.Probation.Read).IsKnown(out var probation, out _)
-        ? probation is { EndsAt: null } && probation.Boot == run.Boot && run.Patch!.IsBuild(probation.BuildId)
-        : null;
 
     private StepResult WaitForTransition(Run run, LivePatch patch)
     {

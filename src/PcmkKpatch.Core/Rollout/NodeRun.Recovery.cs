@@ -16,7 +16,7 @@ public sealed partial class NodeRun
             // The boot has removed the lockspace that the warning was about.
             FenceWarning = null,
         };
-        var quarantined = QuarantineAfterBoot(run);
+        var quarantined = Probation.QuarantineAfterBoot(run);
         // It only waited for its turn.
         if (run.Phase == Phase.Acquire)
             return GoTo(run, Phase.Acquire);
@@ -42,15 +42,6 @@ public sealed partial class NodeRun
         { IsShutDown: true } => BootCause.Orderly,
         _ => BootCause.Crash,
     };
-
-    // A patch that is still on probation may have crashed the node. Null if there is none.
-    private PatchProbation? QuarantineAfterBoot(Run run)
-    {
-        var probation = ports.Probation.Read();
-        if (probation is not null)
-            Quarantine(probation, mayFail: run.Phase != Phase.Acquire);
-        return probation;
-    }
 
     private bool IsPatchedAtBoot(Run run) =>
         run is { Verdict: Verdict.Patched, Patch: { } patch } && ports.Kernel.Read().HasInForce(patch);
@@ -114,30 +105,6 @@ public sealed partial class NodeRun
     }
 
     /// <summary>
-    /// Quarantines a patch that crashed this node. While it is on probation, kpatch.service loads nothing. So the
-    /// probation ends last, when no copy of the patch is left that would be loaded at boot.
-    /// </summary>
-    /// <param name="probation">The patch.</param>
-    /// <param name="mayFail">
-    /// The node is out of service, and must return even if the disk is full. The patch then stays on probation, so it
-    /// is not loaded here, and the end of the run tries again.
-    /// </param>
-    public void Quarantine(PatchProbation probation, bool mayFail)
-    {
-        try
-        {
-            ports.Probation.Quarantine(probation);
-            if (ports.Boot.RemoveBuilds([probation.BuildId]) is { } failure)
-                throw new ToolFailedException(probation.Patch, null, $"it may still be loaded at boot: {failure}");
-            ports.Probation.Clear();
-        }
-        catch (ToolFailedException) when (mayFail)
-        {
-            // See above.
-        }
-    }
-
-    /// <summary>
     /// The token names this node for a run that has ended: the release was undone by a partition, or by an old CIB
     /// that was pushed from a file. The same may have brought our standby back. The run ends once more with its old
     /// verdict.
@@ -176,20 +143,10 @@ public sealed partial class NodeRun
             Verdict = Verdict.JournalLost,
             Reason = $"{run.Node} was found {found}",
         };
-        var probation = ports.Probation.Read();
-        // If the disk is new or was restored, only the token says with which patch this node crashed.
-        if (probation is null && token is { Build.Length: > 0 } && token.Boot != run.Boot && !IsOutdated(token))
-            ports.Probation.Quarantine(new PatchProbation(token.Boot, "its patch", token.Build));
-        if (probation is not null && probation.Boot != run.Boot)
-        {
-            Quarantine(probation, mayFail: true);
-            probation = null;
-        }
-
-        // A probation that has no end yet, or a transition in progress, means that the lost run had changed the kernel.
-        // Then you must decide.
-        var isKernelUnsafe = probation is { EndsAt: null }
-            || ports.Kernel.Read().Patches.Any(patch => patch.InTransition);
+        var hasBegunLoad = Probation.RecoverWithoutJournal(
+            () => token is { Build.Length: > 0 } && token.Boot != run.Boot && !IsOutdated(token) ? token : null);
+        // If the lost run had changed the kernel, you must decide.
+        var isKernelUnsafe = hasBegunLoad || ports.Kernel.Read().Patches.Any(patch => patch.InTransition);
         return isKernelUnsafe ? LeaveParked(lost) : GoTo(lost, Phase.Unstandby);
     }
 

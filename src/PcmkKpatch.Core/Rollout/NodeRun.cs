@@ -24,6 +24,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
 
     private HealthWatch Watch => new(ports.Health, ports.Kernel, Stops, clock);
 
+    private Probation Probation => Probation.Of(ports, clock);
+
     /// <summary>Tries the run's phase once.</summary>
     /// <exception cref="ToolFailedException">Try the same step again later.</exception>
     public StepResult Step(Run run)
@@ -128,8 +130,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             // Nothing was changed yet, or the node is back in service.
             Phase.Acquire or Phase.Gate or Phase.Confirm or Phase.Pause or Phase.Persist => GoTo(run, Phase.Release),
             Phase.Trial when !run.Trial!.IsDrained => GoTo(run, Phase.Release),
-            // First remove what the loader left in the kernel.
-            Phase.Load when WasLoaderStarted(run) != false => ReverseFailedLoad(run),
+            // First remove what the loader left in the kernel. If it is unknown whether it was started, look there.
+            Phase.Load when Probation.WasStarted(run) != false => ReverseFailedLoad(run),
             // Only a reboot makes the kernel safe again, or you decide.
             _ when IsKernelUnsafe(run) => LeaveUnsafeKernel(run),
             // The kernel was changed. The node only returns to service if it is healthy.

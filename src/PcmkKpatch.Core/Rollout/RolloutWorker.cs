@@ -8,6 +8,8 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
 {
     private Moment Now => clock();
 
+    private Probation Probation => Probation.Of(ports, clock);
+
     /// <exception cref="ToolFailedException">Try the same again later.</exception>
     public StepResult Tick()
     {
@@ -35,29 +37,11 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
             ports.Journal.Write(run with { IsShutDown = true });
         if (isKernelUnsafe)
             return;
-        // A probation of an earlier boot is all that is left of a crash if the disk was too full for the quarantine.
-        if (ports.Probation.Read()?.Boot == ports.Host.BootId)
-            ports.Probation.Clear();
+        Probation.EndForShutdown();
         // You may reboot the node during a long pause. It must not return to its old kernel, as it does after a crash.
         // This comes last, because the boot loader may fail or hang.
         if (run is { Phase: Phase.Pause } && new NodeRun(ports, clock).ChooseDefaultKernel(run)?.Run is { } chosen)
             ports.Journal.Write(chosen with { IsShutDown = true });
-    }
-
-    /// <summary>
-    /// Keeps the patches that have crashed a node from being loaded at boot here, until you allow them again. Every
-    /// node does this when it checks itself, because at boot it is too early to ask the cluster.
-    /// </summary>
-    /// <returns>What could not be changed. Null if nothing is left to do.</returns>
-    public string? ApplyQuarantine()
-    {
-        // Read the probation before the quarantine of this node, because the worker may be turning one into the other.
-        var mayRestore = ports.Probation.Read() is null;
-        var builds = ports.Holds.ReadAll().OfPatches.Select(one => one.Build).ToList();
-        var failure = builds.Count == 0 ? null : ports.Boot.RemoveBuilds(builds);
-        return failure is null && mayRestore
-            ? ports.Boot.RestoreBuilds(except: [.. builds, .. ports.Probation.ReadQuarantined()])
-            : failure;
     }
 
     // A node that waits for its own run may still have to answer for the patch that it has.
@@ -79,9 +63,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         var watch = new TrialWatch(ports, clock);
         if (ports.Host.ReadPolicy() is not { } policy)
             return null;
-        if (ports.Probation.Read() is { } probation && probation.Boot == ports.Host.BootId
-            && probation.EndsAt <= Now.Uptime)
-            watch.EndProbationIfTried(probation, policy);
+        Probation.EndIfOver(policy, watch);
         return watch.Step(policy);
     }
 
@@ -141,35 +123,13 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
             return StepResult.AtOnce(new NodeRun(ports, clock).ReleaseAgain(ended));
         if (hasToken || ports.Cluster.ReadStandby().IsOurs)
             return RecoverWithoutJournal(hasToken ? token : null, damaged);
-        EndForgottenProbation();
+        Probation.EndIfLeftOver(new TrialWatch(ports, clock));
         if (ports.Host.ReadPolicy() is not { } policy)
             return StepResult.Done("the agent is stopped on this node");
         if (!ports.Host.IsDebugStart && new TrialWatch(ports, clock).Step(policy) is { } poll)
             return new StepResult(null, poll, "watching this node for its trial under load");
         ports.Host.ClearAbort();
         return StepResult.AtOnce(NewRun(ports.Host.NewRunId(), policy));
-    }
-
-    // It is left over if the journal of its run was lost, or if the node crashed after the run.
-    private void EndForgottenProbation()
-    {
-        if (ports.Probation.Read() is not { } probation)
-            return;
-        if (probation.Boot != ports.Host.BootId)
-        {
-            new NodeRun(ports, clock).Quarantine(probation, mayFail: false);
-        }
-        else if (probation.EndsAt is null)
-        {
-            // Nobody has validated the patch, so its probation continues even if the parameter asks for none.
-            var duration = ports.Host.ReadPolicy()?.Probation ?? TimeSpan.Zero;
-            duration = duration > TimeSpan.Zero ? duration : Parameters.Defaults.Probation;
-            ports.Probation.SetEnd(probation, duration, Now.Uptime, awaitsTrial: false);
-        }
-        else if (probation.EndsAt <= Now.Uptime)
-        {
-            new TrialWatch(ports, clock).EndProbationIfTried(probation, ports.Host.ReadPolicy());
-        }
     }
 
     private StepResult RecoverWithoutJournal(Token? token, string? damaged)

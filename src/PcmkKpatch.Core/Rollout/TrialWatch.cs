@@ -49,18 +49,6 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
         return policy.HasTrials(isKernelNew) && (!Fact.Try(Read).IsKnown(out var isAwaited, out _) || isAwaited);
     }
 
-    /// <summary>The time of a probation is over. It continues if the patch has not had its trial yet.</summary>
-    public void EndProbationIfTried(PatchProbation probation, Policy? policy)
-    {
-        var kernel = ports.Kernel.Read();
-        var subject = new TrialSubject(kernel.Release, probation.Patch);
-        if (policy?.Probation > TimeSpan.Zero && subject.IsIn(kernel)
-            && IsAwaited(subject, policy, isKernelNew: policy.Reboot != KernelReboot.No))
-            ports.Probation.SetEnd(probation, policy.Probation, Now.Uptime, awaitsTrial: true);
-        else
-            ports.Probation.Clear();
-    }
-
     private bool IsExpected(TimeSpan within) => ports.Journal.ReadLast() is { ExpectsTrial: true } last
         && last.Boot == ports.Host.BootId && Now.Uptime - last.PhaseSince < within;
 

@@ -136,7 +136,8 @@ internal static class SelfCheckCommand
     {
         // This comes first, because dnf is slow, and this node may crash soon, too. If a patch is still loaded at boot
         // after this, it is one of the findings.
-        if (FactReader.Try(new RolloutWorker(ports, ThisHost.Now).ApplyQuarantine).OrNull() is { } failure)
+        var probation = Probation.Of(ports, ThisHost.Now);
+        if (FactReader.Try(() => probation.ApplyQuarantines(ports.Holds)).OrNull() is { } failure)
             Terminal.Warn(failure);
         if (ports.Host.ReadPolicy() is not { } policy)
             return Exit.NothingToDo;

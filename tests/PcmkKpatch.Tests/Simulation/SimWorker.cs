@@ -80,7 +80,8 @@ internal sealed class SimWorker(World world, SimNode node)
             var hasQuarantines = node.Disk.Boot.HasQuarantined
                 || node.Partition?.Cib.Configuration.Quarantines.IsEmpty == false;
             // During a slow call, the worker may have persisted the patch.
-            if (hasQuarantines && _machine.ApplyQuarantine() is null && world.Now == began)
+            var probation = Probation.Of(Ports, () => world.MomentOn(node));
+            if (hasQuarantines && probation.ApplyQuarantines(Ports.Holds) is null && world.Now == began)
                 world.Laws.SelfChecked(node);
             var kernel = node.Kernel.View();
             if (node.Wanted is { Persist: Persist.Auto } policy
