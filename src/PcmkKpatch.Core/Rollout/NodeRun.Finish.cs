@@ -133,7 +133,7 @@ public sealed partial class NodeRun
         Probation.SetEnd(run, AwaitsTrial);
         if (IsSuccess(run))
             new PatchKeeper(ports).NoteSuccess();
-        var failedDrains = CountFailedDrains(run);
+        var failedDrains = Retries.CountFailedDrains(run);
         if (failedDrains != run.FailedDrains)
             return StepResult.AtOnce(run with { FailedDrains = failedDrains });
         var token = ports.Tokens.Read();
@@ -168,7 +168,7 @@ public sealed partial class NodeRun
         if (!run.IsReleaseRetry)
             QuarantineAfterTrial(run);
         var after = FindNextToken(run, token);
-        var ended = run with { Ended = Now.Wall, TimesPostponed = CountTimesPostponed(run) };
+        var ended = run with { Ended = Now.Wall, TimesPostponed = Retries.CountTimesPostponed(run) };
         return ports.Tokens.Release(token, after, ended)
             ? StepResult.Wait(ended with { TokenRelease = TokenRelease.Begun }, s_readBack, "releasing the token")
             : StepResult.Wait(run, s_readBack, "the token was changed at the same moment; trying again");
@@ -210,7 +210,7 @@ public sealed partial class NodeRun
         var ended = run with
         {
             Ended = run.Ended ?? Now.Wall,
-            TimesPostponed = CountTimesPostponed(run),
+            TimesPostponed = Retries.CountTimesPostponed(run),
             NewestKernel = FindNewestKernel(run),
             ExpectsTrial = IsSuccess(run) && !run.IsByHand && AwaitsTrial(run),
         };
@@ -235,33 +235,6 @@ public sealed partial class NodeRun
     // The run changed the kernel and failed, and could not write that into the token yet.
     private static bool HasUnreportedFailure(Run run) =>
         run is { TokenRelease: not TokenRelease.Begun, HasReachedKernel: true } && run.Verdict.Halts();
-
-    // How many runs in a row drained this node for nothing. A run that was refused before the drain does not count.
-    private int CountFailedDrains(Run run)
-    {
-        if (run.IsReleaseRetry || run.FailedDrains > 0 || !run.Verdict.DelaysNextRun())
-            return run.FailedDrains;
-        var wasDrained = run is { DrainSince: not null, Drain: DrainMode.Standby, FoundInStandby: false };
-        var last = ports.Journal.ReadLast();
-        var startsAnew = last is null || IsNewTask(last, run) || last.FailedDrains >= Run.MostFailedDrains;
-        return (startsAnew ? 0 : last!.FailedDrains) + (wasDrained ? 1 : 0);
-    }
-
-    // A success, a halt and a new patch reset the count.
-    private int CountTimesPostponed(Run run)
-    {
-        var last = ports.Journal.ReadLast();
-        // This run has ended before, and only releases its token once more. Or it was killed at its very end.
-        if (last?.Id == run.Id)
-            return last.TimesPostponed;
-        if (run.Verdict.IsSuccess() || run.Verdict.Halts() || run.FailedDrains >= Run.MostFailedDrains)
-            return 0;
-        var before = last is null || IsNewTask(last, run) ? 0 : last.TimesPostponed;
-        return before + (run.DelaysNextRun ? 1 : 0);
-    }
-
-    private static bool IsNewTask(Run last, Run run) =>
-        last.Policy != run.Policy || (last.Patch is { } patch && run.Patch?.IsBuild(patch.BuildId) == false);
 
     // The next node will try under load what this run has put on its node.
     private bool AwaitsTrial(Run run) => TrialSubject.Of(run.NewKernel, run.Patch) is { } wanted

@@ -26,6 +26,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
 
     private Probation Probation => Probation.Of(ports, clock);
 
+    private RetryCounts Retries => new(ports.Journal);
+
     /// <summary>Tries the run's phase once.</summary>
     /// <exception cref="ToolFailedException">Try the same step again later.</exception>
     public StepResult Step(Run run)
