@@ -57,6 +57,10 @@ public sealed class StructureTests
         Assert.That(folders.Distinct(), Is.EquivalentTo(s_folders));
     }
 
+    [Test]
+    public void each_phase_has_its_row_in_the_table() =>
+        Assert.That(NodeRun.Phases, Is.EqualTo(Enum.GetValues<Phase>()));
+
     // The text of a file or an answer is not broken.
     [Test]
     public void lines_are_short() => Assert.That(

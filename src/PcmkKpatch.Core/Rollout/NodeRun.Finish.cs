@@ -55,6 +55,13 @@ public sealed partial class NodeRun
         return WaitForHealth(run, health) ?? FailUnhealthy(run, health, "during its pause");
     }
 
+    // You may change the parameter during the pause. The phase must also end if the parameters cannot be read.
+    private TimeSpan FindPauseLimit(Run run)
+    {
+        var pause = (Fact.Try(ports.Host.ReadPolicy).OrNull() ?? run.Policy).Pause;
+        return pause > run.SoakLeft ? pause : run.SoakLeft;
+    }
+
     private Run WithPauseTime(Run run) => run with { PauseTime = run.PauseTime + Elapsed(run) };
 
     // Set up the patch to be loaded at boot. First write a complete copy, then remove the older patches, then rename

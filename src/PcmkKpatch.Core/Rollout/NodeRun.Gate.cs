@@ -142,7 +142,7 @@ public sealed partial class NodeRun
         run = run with
         {
             DrainSince = Now.Uptime,
-            IsStandbyPending = !HasNothingToDo(Phase.Standby, run),
+            IsStandbyPending = !RowOf(Phase.Standby).IsSkipped(run),
             NodeBaseline = [.. view.Nodes.Select(node => node.Name)],
             AttributeBaseline = NeededNode.FindAttributes(view),
             ResourceBaseline = Baseline.Of(view),

@@ -1,19 +1,12 @@
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
-/// One node's run. It goes through the phases below in order. The journal names each phase before it is tried, so a
-/// worker that was killed starts again right there. A phase first reads what is left to do, may be killed after any
+/// One node's run. It goes through the table in NodeRun.Phases.cs. The journal names each phase before it is tried, so
+/// a worker that was killed starts again right there. A phase first reads what is left to do, may be killed after any
 /// change, and never sleeps. A rehearsal skips the phases that change the kernel.
 /// </summary>
 public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
 {
-    // The whole run. A phase that has nothing to do in this run is skipped.
-    private static readonly Phase[] s_phases =
-    [
-        Phase.Acquire, Phase.Gate, Phase.Standby, Phase.Drain, Phase.Trial, Phase.Reboot, Phase.Rejoin, Phase.Install,
-        Phase.Load, Phase.Verify, Phase.Soak, Phase.Unstandby, Phase.Confirm, Phase.Pause, Phase.Persist, Phase.Release,
-    ];
-
     // A step may take minutes, because it starts your own programs. So a phase is timed from its real beginning.
     private Moment Now => clock();
 
@@ -50,7 +43,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
 
         try
         {
-            return TryPhase(run);
+            return RowOf(run.Phase).Step(this, run);
         }
         catch (ToolFailedException e)
         {
@@ -59,30 +52,6 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             throw;
         }
     }
-
-    private StepResult TryPhase(Run run) => run.Phase switch
-    {
-        Phase.Acquire => Acquire(run),
-        Phase.Gate => Gate(run),
-        Phase.Standby => Standby(run),
-        Phase.Drain => TryUnlessEnded(run, Drain),
-        Phase.Trial => WaitForTrial(run),
-        Phase.Reboot => TryUnlessEnded(run, Reboot),
-        Phase.Rejoin => Rejoin(run),
-        Phase.Install => TryUnlessEnded(run, Install),
-        Phase.Load => Load(run),
-        Phase.Verify => run.Rehearsal is null ? Verify(run) : TryUnlessEnded(run, VerifyRehearsal),
-        Phase.Soak => Soak(run),
-        Phase.Unstandby => Unstandby(run),
-        Phase.Confirm => Confirm(run),
-        Phase.Pause => Pause(run),
-        Phase.Persist => PersistPatch(run),
-        Phase.Release => Release(run),
-        // Only a run that failed reaches these phases.
-        Phase.Reverse => Reverse(run),
-        Phase.Rollback => RollBack(run),
-        Phase.Parked => Park(run),
-    };
 
     // First ask whether the run may continue. An abort works even if the cluster cannot be read.
     private StepResult TryUnlessEnded(Run run, Func<Run, ClusterView, StepResult> phase)
@@ -95,32 +64,12 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         return end is null ? phase(run, view) : Fail(run, end);
     }
 
-    private static bool HasNothingToDo(Phase phase, Run run) => phase switch
-    {
-        Phase.Standby => run.FoundInStandby || run.Drain == DrainMode.None,
-        Phase.Drain => run.Drain == DrainMode.None,
-        Phase.Trial => run.Trial is not { IsDrained: true, Step: not TrialStep.Passed },
-        Phase.Reboot or Phase.Rejoin => run.NewKernel is null,
-        Phase.Install => run.Patch?.Package is null,
-        Phase.Load => run.Patch is null,
-        Phase.Verify => run.Patch is null && run.Rehearsal is null,
-        Phase.Soak => run.Rehearsal is not null,
-        Phase.Unstandby => run.Drain == DrainMode.None && !run.IsStandbyPending,
-        Phase.Confirm => run.IsReleaseRetry,
-        Phase.Pause => !IsSuccess(run) || (run.Policy.Pause == TimeSpan.Zero && run.SoakLeft == TimeSpan.Zero),
-        Phase.Persist => !IsSuccess(run) || run.Patch is null || run.Policy.Persist == Persist.No,
-        _ => false,
-    };
-
     private static bool IsSuccess(Run run) => run.Verdict.IsSuccess() && !run.IsReleaseRetry;
 
     // The phase is done: on to the next one that has something to do.
     private StepResult GoToNext(Run run) => GoTo(run, FindNextPhase(run, run.Phase));
 
     private Run WithTokenTaken(Run run) => run with { TokenTaken = Now.Wall, TokenSince = Now.Uptime };
-
-    private static Phase FindNextPhase(Run run, Phase phase) =>
-        s_phases.SkipWhile(next => next != phase).Skip(1).First(next => !HasNothingToDo(next, run));
 
     // The run cannot continue. Decides where it goes from this phase. It stays here while the node's health cannot be
     // read.
@@ -130,7 +79,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         return run.Phase switch
         {
             // Nothing was changed yet, or the node is back in service.
-            Phase.Acquire or Phase.Gate or Phase.Confirm or Phase.Pause or Phase.Persist => GoTo(run, Phase.Release),
+            _ when run.Phase == Phase.Gate || !run.Phase.IsOutOfService() => GoTo(run, Phase.Release),
             Phase.Trial when !run.Trial!.IsDrained => GoTo(run, Phase.Release),
             // First remove what the loader left in the kernel. If it is unknown whether it was started, look there.
             Phase.Load when Probation.WasStarted(run) != false => ReverseFailedLoad(run),
@@ -168,48 +117,12 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             return null;
         var phase = run.Phase.Word();
         var reason = $"phase {phase} ended after {Seconds(limit)}, because a tool still failed: {failure.Message}";
-        return run.Phase switch
-        {
-            Phase.Standby or Phase.Drain => Fail(run, Verdict.DrainFailed, reason),
-            Phase.Reboot => EndReboot(run, reason),
-            Phase.Rejoin => Fail(run, Verdict.RebootFailed, reason),
-            Phase.Install => Fail(run, Verdict.InstallFailed, reason),
-            Phase.Soak => EndSoak(run),
-            Phase.Confirm => GiveUpWaiting(run, failure.Message),
-            Phase.Pause => EndPause(run),
-            Phase.Persist => Fail(run, Verdict.NotPersisted, reason),
-            _ => Fail(run, Verdict.Refused, reason),
-        };
+        return RowOf(run.Phase).IfOverdue(this, run, new Overdue(reason, failure.Message));
     }
 
     private bool IsOverdue(Run run) => Elapsed(run) > FindLimit(run);
 
-    // How long the phase may take. Null if it can only try again.
-    private TimeSpan? FindLimit(Run run) => run.Phase switch
-    {
-        Phase.Gate => s_idleTimeout,
-        Phase.Standby => s_standbyTimeout,
-        Phase.Drain => TimeLeftToDrain(run),
-        Phase.Trial => run.Trial!.Since - run.PhaseSince + FindStepLimit(run, run.Trial),
-        Phase.Reboot => TimeLeftToDrain(run) + (run.NewKernel!.IsRebootRequested ? s_rebootTimeout : s_minute),
-        Phase.Rejoin or Phase.Confirm => run.Policy.ConfirmTimeout,
-        Phase.Install => s_installTimeout,
-        // The checks before the load have less time.
-        Phase.Load => TimeLeftToDrain(run) + run.Policy.TransitionTimeout,
-        // In a real run, this phase only reads the kernel.
-        Phase.Verify when run.Rehearsal is not null => HealthWatch.LongestUnknown,
-        Phase.Soak => run.Policy.Soak,
-        Phase.Pause => FindPauseLimit(run),
-        Phase.Persist => s_persistTimeout,
-        _ => null,
-    };
-
-    // You may change the parameter during the pause. The phase must also end if the parameters cannot be read.
-    private TimeSpan FindPauseLimit(Run run)
-    {
-        var pause = (Fact.Try(ports.Host.ReadPolicy).OrNull() ?? run.Policy).Pause;
-        return pause > run.SoakLeft ? pause : run.SoakLeft;
-    }
+    private TimeSpan? FindLimit(Run run) => RowOf(run.Phase).Limit(this, run);
 
     private static readonly TimeSpan s_minute = TimeSpan.FromMinutes(1);
 

@@ -32,7 +32,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         // While the kernel is being changed, a reboot may be the only way out. Then the patch stays on probation. A run
         // that is parked because the node did not reboot has not changed the kernel.
         var run = ports.Journal.Read().Run;
-        var isKernelUnsafe = run?.Phase.ChangesKernel() == true && run.Verdict != Verdict.RebootFailed;
+        var isKernelUnsafe = run is { Verdict: not Verdict.RebootFailed } && NodeRun.RowOf(run.Phase).ChangesKernel;
         if (run is not null && (!isKernelUnsafe || run.Phase == Phase.Parked))
             ports.Journal.Write(run with { IsShutDown = true });
         if (isKernelUnsafe)

@@ -101,7 +101,8 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
             return After is null ? NodeState.Idle : null;
         if (After is null || Run is { Phase: Phase.Release, TokenRelease: TokenRelease.Begun })
             return NodeState.After(Run);
-        var isShort = Run.Phase == Phase.Load || (After == TimeSpan.Zero && !Run.Phase.IsPublishedAtOnce());
+        var hasOnlyBegun = After == TimeSpan.Zero && !NodeRun.RowOf(Run.Phase).IsPublishedAtOnce;
+        var isShort = Run.Phase == Phase.Load || hasOnlyBegun;
         return isShort ? null : NodeState.During(Run);
     }
 }

@@ -2,7 +2,8 @@ namespace PcmkKpatch.Core.Runs;
 
 /// <summary>
 /// What a run does next. The journal names the phase before it starts, so a worker that was killed continues there.
-/// Every phase may therefore run twice, and makes at most one change. docs/design.md has a diagram.
+/// Every phase may therefore run twice, and makes at most one change. A run takes them in this order, and files store
+/// their names. docs/design.md has a diagram.
 /// </summary>
 /// <remarks>"make reference" writes these sentences to docs/reference.md.</remarks>
 public enum Phase
@@ -67,35 +68,11 @@ public enum Phase
     Parked,
 }
 
-/// <summary>What a phase means for its node. Each switch names all phases, so the compiler reports a new one.</summary>
 public static class Phases
 {
     /// <summary>The node is out of service, or may be in a moment. Only one node may be.</summary>
-    public static bool IsOutOfService(this Phase phase) => phase switch
-    {
-        Phase.Gate or Phase.Standby or Phase.Drain or Phase.Trial or Phase.Reboot or Phase.Rejoin or Phase.Install
-            or Phase.Load or Phase.Reverse or Phase.Verify or Phase.Soak or Phase.Rollback or Phase.Unstandby
-            or Phase.Parked => true,
-        Phase.Acquire or Phase.Confirm or Phase.Pause or Phase.Persist or Phase.Release => false,
-    };
-
-    /// <summary>The kernel is being changed, so a reboot may be the only way out.</summary>
-    public static bool ChangesKernel(this Phase phase) => phase switch
-    {
-        Phase.Load or Phase.Reverse or Phase.Verify or Phase.Rollback or Phase.Parked => true,
-        Phase.Acquire or Phase.Gate or Phase.Standby or Phase.Drain or Phase.Trial or Phase.Reboot or Phase.Rejoin
-            or Phase.Install or Phase.Soak or Phase.Unstandby or Phase.Confirm or Phase.Pause or Phase.Persist
-            or Phase.Release => false,
-    };
-
-    /// <summary>It is published when it begins. Other phases are only published if the run waits in them.</summary>
-    public static bool IsPublishedAtOnce(this Phase phase) => phase switch
-    {
-        Phase.Gate or Phase.Standby or Phase.Drain or Phase.Reboot or Phase.Rejoin or Phase.Install or Phase.Rollback
-            or Phase.Unstandby or Phase.Confirm or Phase.Pause or Phase.Parked => true,
-        Phase.Acquire or Phase.Trial or Phase.Load or Phase.Reverse or Phase.Verify or Phase.Soak or Phase.Persist
-            or Phase.Release => false,
-    };
+    public static bool IsOutOfService(this Phase phase) =>
+        phase is (>= Phase.Gate and <= Phase.Unstandby) or Phase.Parked;
 }
 
 /// <summary>How a run ended, or will end.</summary>

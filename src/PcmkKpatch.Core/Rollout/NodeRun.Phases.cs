@@ -1,0 +1,157 @@
+namespace PcmkKpatch.Core.Rollout;
+
+/// <summary>The whole run: one row for each phase, in the order of <see cref="Phase"/>.</summary>
+public sealed partial class NodeRun
+{
+    private static readonly PhaseRow[] s_phases =
+    [
+        new(Phase.Acquire, (on, run) => on.Acquire(run)),
+        new(Phase.Gate, (on, run) => on.Gate(run))
+        {
+            Limit = (_, _) => s_idleTimeout,
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Standby, (on, run) => on.Standby(run))
+        {
+            IsSkipped = run => run.FoundInStandby || run.Drain == DrainMode.None,
+            Limit = (_, _) => s_standbyTimeout,
+            IfOverdue = FailAs(Verdict.DrainFailed),
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Drain, (on, run) => on.TryUnlessEnded(run, on.Drain))
+        {
+            IsSkipped = run => run.Drain == DrainMode.None,
+            Limit = (_, run) => TimeLeftToDrain(run),
+            IfOverdue = FailAs(Verdict.DrainFailed),
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Trial, (on, run) => on.WaitForTrial(run))
+        {
+            IsSkipped = run => run.Trial is not { IsDrained: true, Step: not TrialStep.Passed },
+            Limit = (_, run) => run.Trial!.Since - run.PhaseSince + FindStepLimit(run, run.Trial),
+        },
+        new(Phase.Reboot, (on, run) => on.TryUnlessEnded(run, on.Reboot))
+        {
+            IsSkipped = run => run.NewKernel is null,
+            Limit = (_, run) => TimeLeftToDrain(run) + (run.NewKernel!.IsRebootRequested ? s_rebootTimeout : s_minute),
+            IfOverdue = (on, run, overdue) => on.EndReboot(run, overdue.Reason),
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Rejoin, (on, run) => on.Rejoin(run))
+        {
+            IsSkipped = run => run.NewKernel is null,
+            Limit = (_, run) => run.Policy.ConfirmTimeout,
+            IfOverdue = FailAs(Verdict.RebootFailed),
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Install, (on, run) => on.TryUnlessEnded(run, on.Install))
+        {
+            IsSkipped = run => run.Patch?.Package is null,
+            Limit = (_, _) => s_installTimeout,
+            IfOverdue = FailAs(Verdict.InstallFailed),
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Load, (on, run) => on.Load(run))
+        {
+            IsSkipped = run => run.Patch is null,
+            // The checks before the load have less time.
+            Limit = (_, run) => TimeLeftToDrain(run) + run.Policy.TransitionTimeout,
+            ChangesKernel = true,
+        },
+        new(Phase.Reverse, (on, run) => on.Reverse(run))
+        {
+            IsSkipped = OnlyAfterFailure,
+            ChangesKernel = true,
+        },
+        new(Phase.Verify, (on, run) =>
+            run.Rehearsal is null ? on.Verify(run) : on.TryUnlessEnded(run, on.VerifyRehearsal))
+        {
+            IsSkipped = run => run.Patch is null && run.Rehearsal is null,
+            // In a real run, this phase only reads the kernel.
+            Limit = (_, run) => run.Rehearsal is null ? null : HealthWatch.LongestUnknown,
+            ChangesKernel = true,
+        },
+        new(Phase.Soak, (on, run) => on.Soak(run))
+        {
+            IsSkipped = run => run.Rehearsal is not null,
+            Limit = (_, run) => run.Policy.Soak,
+            IfOverdue = (on, run, _) => on.EndSoak(run),
+        },
+        new(Phase.Rollback, (on, run) => on.RollBack(run))
+        {
+            IsSkipped = OnlyAfterFailure,
+            ChangesKernel = true,
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Unstandby, (on, run) => on.Unstandby(run))
+        {
+            IsSkipped = run => run.Drain == DrainMode.None && !run.IsStandbyPending,
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Confirm, (on, run) => on.Confirm(run))
+        {
+            IsSkipped = run => run.IsReleaseRetry,
+            Limit = (_, run) => run.Policy.ConfirmTimeout,
+            IfOverdue = (on, run, overdue) => on.GiveUpWaiting(run, overdue.Error),
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Pause, (on, run) => on.Pause(run))
+        {
+            IsSkipped = run => !IsSuccess(run) || (run.Policy.Pause == TimeSpan.Zero && run.SoakLeft == TimeSpan.Zero),
+            Limit = (on, run) => on.FindPauseLimit(run),
+            IfOverdue = (on, run, _) => on.EndPause(run),
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.Persist, (on, run) => on.PersistPatch(run))
+        {
+            IsSkipped = run => !IsSuccess(run) || run.Patch is null || run.Policy.Persist == Persist.No,
+            Limit = (_, _) => s_persistTimeout,
+            IfOverdue = FailAs(Verdict.NotPersisted),
+        },
+        new(Phase.Release, (on, run) => on.Release(run)),
+        new(Phase.Parked, (on, run) => on.Park(run))
+        {
+            IsSkipped = OnlyAfterFailure,
+            ChangesKernel = true,
+            IsPublishedAtOnce = true,
+        },
+    ];
+
+    /// <summary>The phases of the table, in its order.</summary>
+    public static IEnumerable<Phase> Phases => s_phases.Select(row => row.Phase);
+
+    internal static PhaseRow RowOf(Phase phase) => s_phases[(int)phase];
+
+    private static Phase FindNextPhase(Run run, Phase phase) =>
+        s_phases.Skip((int)phase + 1).First(row => !row.IsSkipped(run)).Phase;
+
+    // No phase leads there by ending. Only Fail does.
+    private static bool OnlyAfterFailure(Run _) => true;
+
+    private static Func<NodeRun, Run, Overdue, StepResult> FailAs(Verdict verdict) =>
+        (on, run, overdue) => on.Fail(run, verdict, overdue.Reason);
+
+    /// <param name="Phase">Its name.</param>
+    /// <param name="Step">Tries the phase once.</param>
+    internal sealed record PhaseRow(Phase Phase, Func<NodeRun, Run, StepResult> Step)
+    {
+        /// <summary>It has nothing to do in this run.</summary>
+        public Func<Run, bool> IsSkipped { get; init; } = _ => false;
+
+        /// <summary>How long it may take. Null if it can only try again.</summary>
+        public Func<NodeRun, Run, TimeSpan?> Limit { get; init; } = (_, _) => null;
+
+        /// <summary>What follows if a tool still fails after that: see <see cref="EndIfOverdue"/>.</summary>
+        public Func<NodeRun, Run, Overdue, StepResult> IfOverdue { get; init; } = FailAs(Verdict.Refused);
+
+        /// <summary>A reboot may be the only way out, so it does not end the probation.</summary>
+        public bool ChangesKernel { get; init; }
+
+        /// <summary>It is published when it begins. Other phases are only published if the run waits in them.</summary>
+        public bool IsPublishedAtOnce { get; init; }
+    }
+
+    /// <param name="Reason">That the phase has ended, and why.</param>
+    /// <param name="Error">What the tool has said.</param>
+    internal sealed record Overdue(string Reason, string Error);
+}
