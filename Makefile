@@ -31,7 +31,7 @@ PUBLISH_OPTIONS :=
 PROJECTS    := src/PcmkKpatch src/PcmkKpatch.Agent
 PRODUCT     := out/pcmk-kpatch
 PORTABLE    := out/portable/pcmk-kpatch
-FILES       := pcmk-kpatch pcmk-kpatch-agent libMonoPosixHelper.so
+PROGRAMS    := pcmk-kpatch pcmk-kpatch-agent
 # docs/licenses.md explains it.
 NOTICES     := THIRD-PARTY-NOTICES.TXT
 # install and the packages take the programs from this folder.
@@ -74,7 +74,7 @@ endef
 $(PRODUCT): $(SOURCES)
 	rm -rf out/publish
 	$(call publish,out/publish)
-	install -m 755 $(addprefix out/publish/,$(FILES)) out/
+	install -m 755 $(addprefix out/publish/,$(PROGRAMS)) out/
 	install -m 644 out/publish/*.dbg out/publish/$(NOTICES) out/
 
 portable: $(PORTABLE) ## the same code linked for every distribution from RHEL 8 on, in out/portable; fetches an old C library once
@@ -84,7 +84,7 @@ $(PORTABLE): $(PRODUCT) rpm/sysroot
 	rm -rf out/portable
 	root=$$(rpm/sysroot) && \
 	$(call publish,out/portable,-p:SysRoot="$$root" -p:NativeOutputPath=$(CURDIR)/out/portable/native/)
-	rm -rf out/portable/native out/portable/*.xml out/portable/*.pdb
+	rm -rf out/portable/native out/portable/*.xml out/portable/*.pdb out/portable/*.so
 
 check-abi: $(PORTABLE) ## prove that the portable programs start with RHEL 8's glibc and are position-independent
 	@rpm/check-abi out/portable
@@ -106,7 +106,7 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 	    $(DESTDIR)$(sysconfdir)/pcmk-kpatch $(DESTDIR)$(catalogdir) $(DESTDIR)$(sosdir) $(DESTDIR)$(sharedir)/prometheus $(DESTDIR)$(sharedir)/grafana \
 	    $(DESTDIR)$(sharedir)/docs/dev
 	@# In one step for each file: if the cluster called an agent that is half written, a stop could fail, and the node would be fenced.
-	for file in $(FILES); do install -m 755 $(BINARIES)/$$file $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file.new && \
+	for file in $(PROGRAMS); do install -m 755 $(BINARIES)/$$file $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file.new && \
 	    mv -f $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file.new $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file || exit; done
 	ln -sfr $(DESTDIR)$(libexecdir)/pcmk-kpatch/pcmk-kpatch $(DESTDIR)$(sbindir)/pcmk-kpatch
 	ln -sfr $(DESTDIR)$(libexecdir)/pcmk-kpatch/pcmk-kpatch-agent $(DESTDIR)$(ocfdir)/pcmk/kpatch
@@ -129,6 +129,8 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 	install -m 644 docs/*.* $(DESTDIR)$(sharedir)/docs/
 	install -m 644 docs/dev/*.* $(DESTDIR)$(sharedir)/docs/dev/
 	install -m 644 LICENSE docs/licenses.md $(BINARIES)/$(NOTICES) $(DESTDIR)$(licensedir)/
+	@# Older versions installed this. It goes last, because an old agent that has just started may still load it.
+	rm -f $(DESTDIR)$(libexecdir)/pcmk-kpatch/libMonoPosixHelper.so
 	@if $(LIVE); then systemctl daemon-reload && journalctl --update-catalog; fi
 	$(if $(IS_NEW),@if $(LIVE); then systemctl preset pcmk-kpatch-run.service && \
 	    { $(libexecdir)/pcmk-kpatch/pcmk-kpatch keep-off --lift || :; }; fi)

@@ -24,15 +24,12 @@
 %global debugdir %{_prefix}/lib/debug
 
 # The compiler strips the programs itself. It writes the debug symbols into separate files, which the debuginfo package
-# contains. rpm must not change the programs and the library: what is packaged is what was tested.
+# contains. rpm must not change the programs: what is packaged is what was tested.
 %global debug_package %{nil}
 %global __brp_strip %{nil}
 %global __brp_strip_comment_note %{nil}
 %global __brp_strip_static_archive %{nil}
 %global _build_id_links none
-
-# The library is private to our programs. This package does not provide it for others.
-%global __provides_exclude_from ^%{_libexecdir}/%{name}/.*$
 
 Name:           pcmk-kpatch
 Version:        %{product_version}
@@ -163,7 +160,6 @@ fi
 %dir %{_libexecdir}/%{name}
 %{_libexecdir}/%{name}/pcmk-kpatch
 %{_libexecdir}/%{name}/pcmk-kpatch-agent
-%{_libexecdir}/%{name}/libMonoPosixHelper.so
 %{_libexecdir}/%{name}/before-removal
 %{_sbindir}/pcmk-kpatch
 %dir %{ocfdir}/pcmk

@@ -14,7 +14,7 @@ internal sealed partial class AgentLifeTests
             _box.Run(["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups", _box.Agent, "stop"]).ExitCode,
             Is.Zero,
             "as nobody");
-        _box.Mounts = "mount --bind /dev/null $box/libexec/libMonoPosixHelper.so; " + Nothing;
+        _box.Mounts = Nothing;
         var bare = _box.Act("stop");
         Assert.That((bare.ExitCode, bare.Errors), Is.EqualTo((0, "")), "nothing installed");
         Assert.That(File.Exists(_box.Runtime("parameters")), Is.False);

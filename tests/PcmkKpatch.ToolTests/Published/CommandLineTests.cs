@@ -148,7 +148,7 @@ internal sealed class CommandLineTests : IDisposable
         // The upgrade must not change the program of the other tests.
         _box.Mounts = """
             mount -t tmpfs copy "$box/libexec"
-            cp "$product/pcmk-kpatch" "$product/libMonoPosixHelper.so" "$box/libexec"
+            cp "$product/pcmk-kpatch" "$box/libexec"
             """;
         _box.Tool("crm_node", $"rm -f {_box.Program}; exit 1");
 

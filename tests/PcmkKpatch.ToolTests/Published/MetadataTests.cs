@@ -40,8 +40,7 @@ internal sealed class MetadataTests : IDisposable
         var answer = _box.Run(["env", .. wrong, _box.Agent, "meta-data"]);
         Assert.That(answer.Output, Is.EqualTo(s_metadata), "with wrong variables");
         _box.Mounts =
-            "mkdir $box/empty; mount --bind /dev/null $box/libexec/libMonoPosixHelper.so; for d in /var/lib /run "
-                + "/usr/sbin /usr/bin; do mount --bind $box/empty $d; done";
+            "mkdir $box/empty; for d in /var/lib /run /usr/sbin /usr/bin; do mount --bind $box/empty $d; done";
         Assert.That(_box.Act("meta-data").Output, Is.EqualTo(s_metadata), "with nothing installed");
     }
 

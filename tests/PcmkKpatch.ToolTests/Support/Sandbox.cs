@@ -275,7 +275,7 @@ internal sealed class Sandbox : IDisposable
         get
         {
             var folder = Sources.Path("out");
-            foreach (var file in (string[])["pcmk-kpatch", "pcmk-kpatch-agent", "libMonoPosixHelper.so"])
+            foreach (var file in (string[])["pcmk-kpatch", "pcmk-kpatch-agent"])
                 Assert.That(File.Exists(Path.Combine(folder, file)), $"out/{file} is not there: make build");
             return folder;
         }
