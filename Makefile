@@ -104,7 +104,7 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 	install -d $(DESTDIR)$(libexecdir)/pcmk-kpatch $(DESTDIR)$(sbindir) $(DESTDIR)$(ocfdir)/pcmk $(DESTDIR)$(unitdir)/kpatch.service.d \
 	    $(DESTDIR)$(unitdir)/multi-user.target.wants $(DESTDIR)$(presetdir) $(DESTDIR)$(tmpfilesdir) $(DESTDIR)$(mandir)/man8 $(DESTDIR)$(mandir)/man7 $(DESTDIR)$(bashcompdir) $(DESTDIR)$(licensedir) \
 	    $(DESTDIR)$(sysconfdir)/pcmk-kpatch $(DESTDIR)$(catalogdir) $(DESTDIR)$(sosdir) $(DESTDIR)$(sharedir)/prometheus $(DESTDIR)$(sharedir)/grafana \
-	    $(DESTDIR)$(sharedir)/docs/dev
+	    $(DESTDIR)$(sharedir)/docs
 	@# In one step for each file: if the cluster called an agent that is half written, a stop could fail, and the node would be fenced.
 	for file in $(PROGRAMS); do install -m 755 $(BINARIES)/$$file $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file.new && \
 	    mv -f $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file.new $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file || exit; done
@@ -127,10 +127,9 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 	install -m 644 rpm/pcmk-kpatch.catalog $(DESTDIR)$(catalogdir)/
 	install -m 644 rpm/pcmk-kpatch.sos $(DESTDIR)$(sosdir)/pcmk-kpatch
 	install -m 644 docs/*.* $(DESTDIR)$(sharedir)/docs/
-	install -m 644 docs/dev/*.* $(DESTDIR)$(sharedir)/docs/dev/
 	install -m 644 LICENSE docs/licenses.md $(BINARIES)/$(NOTICES) $(DESTDIR)$(licensedir)/
-	@# Older versions installed this. It goes last, because an old agent that has just started may still load it.
-	rm -f $(DESTDIR)$(libexecdir)/pcmk-kpatch/libMonoPosixHelper.so
+	@# Older versions installed these. They go last, because an old agent that has just started may still load the library.
+	rm -rf $(DESTDIR)$(sharedir)/docs/dev $(DESTDIR)$(libexecdir)/pcmk-kpatch/libMonoPosixHelper.so
 	@if $(LIVE); then systemctl daemon-reload && journalctl --update-catalog; fi
 	$(if $(IS_NEW),@if $(LIVE); then systemctl preset pcmk-kpatch-run.service && \
 	    { $(libexecdir)/pcmk-kpatch/pcmk-kpatch keep-off --lift || :; }; fi)
