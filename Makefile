@@ -5,20 +5,15 @@ SHELL       := /bin/bash -o pipefail
 prefix      ?= /usr
 libexecdir  ?= $(prefix)/libexec
 sbindir     ?= $(prefix)/sbin
-mandir      ?= $(prefix)/share/man
-unitdir     ?= $(prefix)/lib/systemd/system
-presetdir   ?= $(prefix)/lib/systemd/system-preset
-tmpfilesdir ?= $(prefix)/lib/tmpfiles.d
-catalogdir  ?= $(prefix)/lib/systemd/catalog
 sysconfdir  ?= /etc
-bashcompdir ?= $(prefix)/share/bash-completion/completions
-# sos reads its additional files to collect from this folder, whatever the prefix.
-sosdir      ?= $(sysconfdir)/sos/extras.d
 licensedir  ?= $(prefix)/share/licenses/pcmk-kpatch
-sharedir    ?= $(prefix)/share/pcmk-kpatch
 # Pacemaker looks for agents here, whatever the prefix.
 ocfdir      ?= /usr/lib/ocf/resource.d
 DESTDIR     ?=
+# You cannot set these, because rpm/dist has these folders.
+override mandir   := $(prefix)/share/man
+override unitdir  := $(prefix)/lib/systemd/system
+override sharedir := $(prefix)/share/pcmk-kpatch
 
 VERSION     := $(shell sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)
 # The date of the newest entry in the package's changelog. The manual pages show it.
@@ -91,7 +86,7 @@ check-abi: $(PORTABLE) ## prove that the portable programs start with RHEL 8's g
 
 # Units and manual pages name the folders that were chosen above.
 FILL = sed -e 's:@VERSION@:$(VERSION):g; s:@RELEASED@:$(RELEASED):g; s:@sbindir@:$(sbindir):g; s:@libexecdir@:$(libexecdir):g' \
-    -e 's:@ocfdir@:$(ocfdir):g; s:@unitdir@:$(unitdir):g; s:@presetdir@:$(presetdir):g; s:@catalogdir@:$(catalogdir):g; s:@sharedir@:$(sharedir):g'
+    -e 's:@ocfdir@:$(ocfdir):g; s:@unitdir@:$(unitdir):g; s:@sharedir@:$(sharedir):g'
 # True if this installs into the running machine, and systemd runs there.
 LIVE = [ -z "$(DESTDIR)" ] && [ -d /run/systemd/system ]
 # Empty if it was installed before. An upgrade must neither enable a unit that you disabled, nor touch the cluster.
@@ -100,32 +95,28 @@ IS_NEW := $(if $(wildcard $(DESTDIR)$(unitdir)/pcmk-kpatch-run.service),,yes)
 out/ocf_pcmk_kpatch.7: $(PRODUCT) rpm/metadata-to-man rpm/pcmk-kpatch.spec
 	out/pcmk-kpatch-agent meta-data | rpm/metadata-to-man $(RELEASED) >$@
 
+# rpm/dist mirrors the installed tree. A file there keeps its right to be executed. One that ends with .in is filled in.
+DIST := $(sort $(shell find rpm/dist -type f))
+# installed FILE…: where these files of rpm/dist go.
+installed = $(addprefix $(DESTDIR),$(patsubst rpm/dist/etc/%,$(sysconfdir)/%,$(patsubst rpm/dist/usr/%,$(prefix)/%, \
+    $(patsubst rpm/dist/usr/libexec/%,$(libexecdir)/%,$(1:.in=)))))
+# The empty line makes each call a command of its own.
+define install-file
+$(if $(filter %.in,$(1)),$(FILL),cat) $(1) | install -D -m $(shell [ -x $(1) ] && echo 755 || echo 644) /dev/stdin $(call installed,$(1))
+
+endef
+
 install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this machine)
-	install -d $(DESTDIR)$(libexecdir)/pcmk-kpatch $(DESTDIR)$(sbindir) $(DESTDIR)$(ocfdir)/pcmk $(DESTDIR)$(unitdir)/kpatch.service.d \
-	    $(DESTDIR)$(unitdir)/multi-user.target.wants $(DESTDIR)$(presetdir) $(DESTDIR)$(tmpfilesdir) $(DESTDIR)$(mandir)/man8 $(DESTDIR)$(mandir)/man7 $(DESTDIR)$(bashcompdir) $(DESTDIR)$(licensedir) \
-	    $(DESTDIR)$(sysconfdir)/pcmk-kpatch $(DESTDIR)$(catalogdir) $(DESTDIR)$(sosdir) $(DESTDIR)$(sharedir)/prometheus $(DESTDIR)$(sharedir)/grafana \
-	    $(DESTDIR)$(sharedir)/docs
+	install -d $(addprefix $(DESTDIR),$(libexecdir)/pcmk-kpatch $(sbindir) $(ocfdir)/pcmk $(unitdir)/multi-user.target.wants \
+	    $(mandir)/man7 $(licensedir) $(sysconfdir)/pcmk-kpatch $(sharedir)/docs)
 	@# In one step for each file: if the cluster called an agent that is half written, a stop could fail, and the node would be fenced.
 	for file in $(PROGRAMS); do install -m 755 $(BINARIES)/$$file $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file.new && \
 	    mv -f $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file.new $(DESTDIR)$(libexecdir)/pcmk-kpatch/$$file || exit; done
 	ln -sfr $(DESTDIR)$(libexecdir)/pcmk-kpatch/pcmk-kpatch $(DESTDIR)$(sbindir)/pcmk-kpatch
 	ln -sfr $(DESTDIR)$(libexecdir)/pcmk-kpatch/pcmk-kpatch-agent $(DESTDIR)$(ocfdir)/pcmk/kpatch
-	$(FILL) rpm/before-removal.in | install -m 755 /dev/stdin $(DESTDIR)$(libexecdir)/pcmk-kpatch/before-removal
-	$(FILL) rpm/pcmk-kpatch-run.service.in | install -m 644 /dev/stdin $(DESTDIR)$(unitdir)/pcmk-kpatch-run.service
-	$(FILL) rpm/pcmk-kpatch-restore.service.in | install -m 644 /dev/stdin $(DESTDIR)$(unitdir)/pcmk-kpatch-restore.service
+	$(foreach file,$(DIST),$(call install-file,$(file)))
 	ln -sf ../pcmk-kpatch-restore.service $(DESTDIR)$(unitdir)/multi-user.target.wants/
-	$(FILL) rpm/pcmk-kpatch-metrics.service.in | install -m 644 /dev/stdin $(DESTDIR)$(unitdir)/pcmk-kpatch-metrics.service
-	install -m 644 rpm/pcmk-kpatch-metrics.timer $(DESTDIR)$(unitdir)/
-	install -m 644 rpm/prometheus/pcmk-kpatch.rules.yml $(DESTDIR)$(sharedir)/prometheus/
-	install -m 644 rpm/grafana/pcmk-kpatch.json $(DESTDIR)$(sharedir)/grafana/
-	install -m 644 rpm/kpatch.service.d/pcmk-kpatch.conf $(DESTDIR)$(unitdir)/kpatch.service.d/
-	install -m 644 rpm/pcmk-kpatch.preset $(DESTDIR)$(presetdir)/85-pcmk-kpatch.preset
-	install -m 644 rpm/pcmk-kpatch.tmpfiles $(DESTDIR)$(tmpfilesdir)/pcmk-kpatch.conf
-	$(FILL) rpm/pcmk-kpatch.8.in | install -m 644 /dev/stdin $(DESTDIR)$(mandir)/man8/pcmk-kpatch.8
 	install -m 644 out/ocf_pcmk_kpatch.7 $(DESTDIR)$(mandir)/man7/
-	install -m 644 rpm/pcmk-kpatch.bash $(DESTDIR)$(bashcompdir)/pcmk-kpatch
-	install -m 644 rpm/pcmk-kpatch.catalog $(DESTDIR)$(catalogdir)/
-	install -m 644 rpm/pcmk-kpatch.sos $(DESTDIR)$(sosdir)/pcmk-kpatch
 	install -m 644 docs/*.* $(DESTDIR)$(sharedir)/docs/
 	install -m 644 LICENSE docs/licenses.md $(BINARIES)/$(NOTICES) $(DESTDIR)$(licensedir)/
 	@# Older versions installed these. They go last, because an old agent that has just started may still load the library.
@@ -136,15 +127,11 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 
 uninstall: ## remove what install wrote into DESTDIR; files that a run wrote stay
 	@if $(LIVE) && [ -x $(libexecdir)/pcmk-kpatch/before-removal ]; then $(libexecdir)/pcmk-kpatch/before-removal; fi
-	rm -f $(DESTDIR)$(sbindir)/pcmk-kpatch $(DESTDIR)$(ocfdir)/pcmk/kpatch $(DESTDIR)$(unitdir)/pcmk-kpatch-run.service \
-	    $(DESTDIR)$(unitdir)/pcmk-kpatch-restore.service $(DESTDIR)$(unitdir)/multi-user.target.wants/pcmk-kpatch-restore.service \
-	    $(DESTDIR)$(unitdir)/pcmk-kpatch-metrics.service $(DESTDIR)$(unitdir)/pcmk-kpatch-metrics.timer \
-	    $(DESTDIR)$(unitdir)/kpatch.service.d/pcmk-kpatch.conf $(DESTDIR)$(presetdir)/85-pcmk-kpatch.preset $(DESTDIR)$(tmpfilesdir)/pcmk-kpatch.conf \
-	    $(DESTDIR)$(mandir)/man8/pcmk-kpatch.8 $(DESTDIR)$(mandir)/man7/ocf_pcmk_kpatch.7 $(DESTDIR)$(bashcompdir)/pcmk-kpatch \
-	    $(DESTDIR)$(catalogdir)/pcmk-kpatch.catalog $(DESTDIR)$(sosdir)/pcmk-kpatch
+	rm -f $(call installed,$(DIST)) $(DESTDIR)$(sbindir)/pcmk-kpatch $(DESTDIR)$(ocfdir)/pcmk/kpatch \
+	    $(DESTDIR)$(unitdir)/multi-user.target.wants/pcmk-kpatch-restore.service $(DESTDIR)$(mandir)/man7/ocf_pcmk_kpatch.7
 	rm -rf $(DESTDIR)$(libexecdir)/pcmk-kpatch $(DESTDIR)$(licensedir) $(DESTDIR)$(sharedir)
 	for folder in $(DESTDIR)$(ocfdir)/pcmk $(DESTDIR)$(unitdir)/kpatch.service.d $(DESTDIR)$(unitdir)/multi-user.target.wants \
-	    $(DESTDIR)$(sysconfdir)/pcmk-kpatch $(DESTDIR)$(sosdir) $(dir $(DESTDIR)$(sosdir)); do \
+	    $(DESTDIR)$(sysconfdir)/pcmk-kpatch $(DESTDIR)$(sysconfdir)/sos/extras.d $(DESTDIR)$(sysconfdir)/sos; do \
 	    [ ! -d $$folder ] || rmdir --ignore-fail-on-non-empty $$folder; done
 	@if $(LIVE); then systemctl daemon-reload && journalctl --update-catalog; fi
 

@@ -98,9 +98,8 @@ make build RID="$rid" PUBLISH_OPTIONS="-p:RuntimeIdentifiers=$rid -p:RestoreSour
 
 %install
 # -o: do not build the programs again, however old they are.
-make install -o out/pcmk-kpatch DESTDIR=%{buildroot} prefix=%{_prefix} libexecdir=%{_libexecdir} sbindir=%{_sbindir} mandir=%{_mandir} \
-    unitdir=%{_unitdir} presetdir=%{_presetdir} tmpfilesdir=%{_tmpfilesdir} catalogdir=%{_journalcatalogdir} ocfdir=%{ocfdir} bashcompdir=%{bashcompdir} \
-    licensedir=%{_licensedir}/%{name} sysconfdir=%{_sysconfdir} sosdir=%{sosdir} sharedir=%{sharedir}
+make install -o out/pcmk-kpatch DESTDIR=%{buildroot} prefix=%{_prefix} libexecdir=%{_libexecdir} sbindir=%{_sbindir} \
+    ocfdir=%{ocfdir} licensedir=%{_licensedir}/%{name} sysconfdir=%{_sysconfdir}
 for program in pcmk-kpatch pcmk-kpatch-agent; do
     install -D -m 644 out/$program.dbg %{buildroot}%{debugdir}%{_libexecdir}/%{name}/$program.dbg
     id=$(readelf -n out/$program | sed -n 's/.*Build ID: //p')

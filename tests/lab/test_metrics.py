@@ -66,7 +66,7 @@ def prometheus(rollout):
     folder = lab.disk(1) / "root/prometheus"
     folder.mkdir(exist_ok=True)
     shutil.copy("/usr/bin/prometheus", lab.disk(1) / "usr/local/bin")
-    shutil.copy(TOP / "rpm/prometheus/pcmk-kpatch.rules.yml", folder)
+    shutil.copy(TOP / "rpm/dist/usr/share/pcmk-kpatch/prometheus/pcmk-kpatch.rules.yml", folder)
     targets = ", ".join(f"{{targets: ['{address(i)}:9100'], labels: {{instance: node{i}}}}}" for i in rollout.nodes)
     (folder / "prometheus.yml").write_text(SETTINGS % targets)
     lab.on(1, ["systemd-run", "--quiet", "--unit=lab-prometheus", "prometheus", "--config.file=/root/prometheus/prometheus.yml",

@@ -1,6 +1,6 @@
 # promtool test rules: each alert as it fires, and what is near it and does not.
 rule_files:
-  - ../../rpm/prometheus/pcmk-kpatch.rules.yml
+  - ../../rpm/dist/usr/share/pcmk-kpatch/prometheus/pcmk-kpatch.rules.yml
 evaluation_interval: 1m
 
 tests:

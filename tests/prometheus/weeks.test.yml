@@ -1,6 +1,6 @@
 # Alerts that wait for weeks. With an evaluation for each minute, this takes a minute.
 rule_files:
-  - ../../rpm/prometheus/pcmk-kpatch.rules.yml
+  - ../../rpm/dist/usr/share/pcmk-kpatch/prometheus/pcmk-kpatch.rules.yml
 evaluation_interval: 1h
 
 tests:

@@ -57,8 +57,8 @@ public sealed record Notice(Event Event, string Node, string Why)
 }
 
 /// <summary>
-/// Everything that an administrator should know. rpm/pcmk-kpatch.catalog explains each event, docs/monitoring.md lists
-/// them, and pcmk-kpatch(8) has these sentences.
+/// Everything that an administrator should know. rpm/dist/usr/lib/systemd/catalog/pcmk-kpatch.catalog explains each
+/// event, docs/monitoring.md lists them, and pcmk-kpatch(8) has these sentences.
 /// </summary>
 /// <param name="Id">Its MESSAGE_ID in systemd's journal. It never changes and is never reused.</param>
 /// <param name="Name">Its name, for the program that the parameter notify names. It never changes.</param>

@@ -52,7 +52,7 @@ public sealed class CatalogueTests
     }
 
     [TestCase("docs/getting-started.md", "    # ")]
-    [TestCase("rpm/pcmk-kpatch.catalog", "    ")]
+    [TestCase("rpm/dist/usr/lib/systemd/catalog/pcmk-kpatch.catalog", "    ")]
     public void a_patch_is_installed_with_the_same_command_everywhere(string file, string prompt) => Assert.That(
         Sources.Text(file), Does.Contain($"{prompt}{Catalogue.KernelPatchNotInstalled.Command}\n"));
 

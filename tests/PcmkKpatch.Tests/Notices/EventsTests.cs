@@ -28,7 +28,7 @@ public sealed partial class EventsTests
     public void the_journal_catalog_has_exactly_one_entry_for_each_event()
     {
         var entries = Entry()
-            .Matches(Sources.Text("rpm/pcmk-kpatch.catalog"))
+            .Matches(Sources.Text("rpm/dist/usr/lib/systemd/catalog/pcmk-kpatch.catalog"))
             .Select(match => (match.Groups["id"].Value, match.Groups["name"].Value));
 
         Assert.That(entries, Is.EqualTo(s_all.Select(entry => (entry.Id, entry.Name))));
@@ -38,7 +38,7 @@ public sealed partial class EventsTests
     public void the_journal_catalog_only_uses_fields_that_a_notice_has()
     {
         var fields = Field()
-            .Matches(Sources.Text("rpm/pcmk-kpatch.catalog"))
+            .Matches(Sources.Text("rpm/dist/usr/lib/systemd/catalog/pcmk-kpatch.catalog"))
             .Select(match => match.Groups["name"].Value)
             .Distinct();
 

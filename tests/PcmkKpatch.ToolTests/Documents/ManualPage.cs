@@ -5,7 +5,7 @@ using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Documents;
 
-/// <summary>rpm/pcmk-kpatch.8.in, made from what the program declares.</summary>
+/// <summary>rpm/dist/usr/share/man/man8/pcmk-kpatch.8.in, made from what the program declares.</summary>
 internal static partial class ManualPage
 {
     private const string Head =

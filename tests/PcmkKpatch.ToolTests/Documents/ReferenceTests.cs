@@ -11,7 +11,7 @@ public sealed partial class ReferenceTests
 
     [Test]
     public void the_manual_page_matches_the_program() =>
-        Matches(ManualPage.Text(), Sources.Path("rpm", "pcmk-kpatch.8.in"));
+        Matches(ManualPage.Text(), Sources.Path("rpm/dist/usr/share/man/man8/pcmk-kpatch.8.in"));
 
     [Test]
     public void the_manual_page_of_the_agent_has_its_exit_codes() =>

@@ -93,7 +93,8 @@ internal sealed class NativeJournalTests
     [Test]
     public void journalctl_explains_every_event_and_what_to_do() => WithJournal(() =>
     {
-        File.Copy(Sources.Path("rpm", "pcmk-kpatch.catalog"), "/usr/lib/systemd/catalog/pcmk-kpatch.catalog");
+        const string Catalog = "/usr/lib/systemd/catalog/pcmk-kpatch.catalog";
+        File.Copy(Sources.Path($"rpm/dist{Catalog}"), Catalog);
         RealJournal.Says("--update-catalog");
         foreach (var kind in typeof(Event).GetFields().Select(field => (Event)field.GetValue(null)!))
         {

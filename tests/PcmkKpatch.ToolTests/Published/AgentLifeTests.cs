@@ -22,7 +22,7 @@ internal sealed partial class AgentLifeTests : IDisposable
         Assert.That(_box.Act("start").ExitCode, Is.Zero);
         Assert.That(_box.Started(), Is.EqualTo("start\n--no-block\npcmk-kpatch-run.service\n"));
         Assert.That(File.ReadAllText(_box.Runtime("started-by")), Is.EqualTo("the agent"));
-        var unit = File.ReadAllLines(Sources.Path("rpm", "pcmk-kpatch-run.service.in"));
+        var unit = File.ReadAllLines(Sources.Path("rpm/dist/usr/lib/systemd/system/pcmk-kpatch-run.service.in"));
         // Conditions with "|": one that holds is enough.
         var conditions = unit.Where(line => line.StartsWith("Condition", StringComparison.Ordinal)).ToList();
         Assert.That(conditions, Has.All.Contain("=|"));

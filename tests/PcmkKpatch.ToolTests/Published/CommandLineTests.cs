@@ -50,7 +50,7 @@ internal sealed class CommandLineTests : IDisposable
     [TestCase("pcmk-kpatch inspect /usr/lib/os", "/usr/lib/os-release")]
     public void bash_completes_commands_options_and_files(string line, string expected)
     {
-        var completion = Sources.Path("rpm", "pcmk-kpatch.bash");
+        var completion = Sources.Path("rpm/dist/usr/share/bash-completion/completions/pcmk-kpatch");
         const string Script = """
             . "$1"; COMP_LINE=$3; COMP_POINT=${#3}; COMP_WORDS=($3); COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
             _pcmk_kpatch "$2"; [ ${#COMPREPLY[@]} -gt 0 ] || mapfile -t COMPREPLY < <(compgen -f -- "${COMP_WORDS[-1]}")

@@ -90,7 +90,7 @@ internal sealed class SecurityTests : IDisposable
     [Test]
     public void the_worker_unit_is_hardened_only_with_harmless_options()
     {
-        var unit = File.ReadAllLines(Sources.Path("rpm", "pcmk-kpatch-run.service.in"));
+        var unit = File.ReadAllLines(Sources.Path("rpm/dist/usr/lib/systemd/system/pcmk-kpatch-run.service.in"));
         Assert.That(
             unit, Is.SupersetOf((string[])["NoNewPrivileges=yes", "RestrictRealtime=yes", "LockPersonality=yes"]));
         const string Harmful =
