@@ -82,7 +82,7 @@ $(PORTABLE): $(PRODUCT) rpm/sysroot
 	rm -rf out/portable/native out/portable/*.xml out/portable/*.pdb out/portable/*.so
 
 check-abi: $(PORTABLE) ## prove that the portable programs start with RHEL 8's glibc and are position-independent
-	@rpm/check-abi out/portable
+	@tests/package/check-abi out/portable
 
 # Units and manual pages name the folders that were chosen above.
 FILL = sed -e 's:@VERSION@:$(VERSION):g; s:@RELEASED@:$(RELEASED):g; s:@sbindir@:$(sbindir):g; s:@libexecdir@:$(libexecdir):g' \
@@ -136,33 +136,33 @@ uninstall: ## remove what install wrote into DESTDIR; files that a run wrote sta
 	@if $(LIVE); then systemctl daemon-reload && journalctl --update-catalog; fi
 
 check: can-run-tools $(PRODUCT) ## check an installed tree: programs, units, manual pages, for two prefixes
-	@tests/inside tools rpm/check-install
+	@tests/inside tools tests/package/check-install
 
 rpm: can-run-tools $(PORTABLE) ## build and check the RPM of the portable programs; the last line is its path
 	@tests/inside tools rpm/build out/portable
 
 check-rpm: rpm ## install, upgrade and remove the RPM with dnf, in a root of its own
-	@tests/inside tools rpm/check-life out/rpm
+	@tests/inside tools tests/package/check-life out/rpm
 
 srpm: ## write the source RPM, which compiles the programs offline where it is rebuilt; the last line is its path
 	@dotnet restore src/PcmkKpatch --locked-mode --nologo -v quiet
 	@tests/inside tools rpm/build
 
 check-srpm: srpm ## rebuild the source RPM without network, in a root of its own, with an SDK in the shape of RHEL's
-	@tests/inside tools rpm/check-srpm out/rpm/*.src.rpm
+	@tests/inside tools tests/package/check-srpm out/rpm/*.src.rpm
 
 deb: can-run-tools $(PORTABLE) out/ocf_pcmk_kpatch.7 ## build the Debian package of the portable programs; the last line is its path
 	@tests/inside tools rpm/build-deb out/portable
 
 check-deb: deb ## install, upgrade, remove and purge the Debian package with dpkg, in a root of its own
-	@tests/inside tools rpm/check-deb out/deb/*.deb
+	@tests/inside tools tests/package/check-deb out/deb/*.deb
 
 release: can-run-tools check-abi rpm deb ## write the release of the last commit to out/release: archive, packages, SBOM, checksums; list known vulnerabilities
 	@tests/inside tools rpm/release out/portable $(RID)
 	@dotnet list src/PcmkKpatch package --vulnerable --include-transitive --no-restore
 
 check-reproducible: ## build the last commit twice, in two folders, and compare the programs and packages
-	@tests/inside tools rpm/check-reproducible
+	@tests/inside tools tests/package/check-reproducible
 
 lint: ## check style, scripts, manual pages and the spec; prints a line for each check
 	@tests/inside tools tests/lint

@@ -27,7 +27,7 @@ ELSEWHERE = {
 # Patterns of commands that cannot run on these nodes, and the reason.
 NOT_HERE = {
     r"dnf install \./pcmk-kpatch-.*\.rpm": "make check-rpm runs dnf in a separate root",
-    r"dnf builddep .*": "rpm/check-srpm rebuilds the source RPM in a separate root",
+    r"dnf builddep .*": "tests/package/check-srpm rebuilds the source RPM in a separate root",
     r"dnf upgrade \./pcmk-kpatch-.*\.rpm": "make check-rpm runs dnf in a separate root",
     r"systemctl edit pcmk-kpatch-metrics\.service": "it opens an editor",
     r"crm .*": "test_crmsh.py runs all commands of that section",
