@@ -36,7 +36,7 @@ TOOL_PACKAGES = (
     # promtool, and Prometheus and node_exporter to read our metrics.
     "prometheus", "prometheus-node-exporter",
     # To run tests/lint.
-    "shellcheck", "flake8", "mandoc", "bash-completion", "rpmlint",
+    "shellcheck", "flake8", "mypy", "mandoc", "bash-completion", "rpmlint",
 )
 
 TOOLS = Tree("tools", "bookworm", TOOL_PACKAGES, parent=node_tree("bookworm"))
