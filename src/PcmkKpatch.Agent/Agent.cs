@@ -239,7 +239,7 @@ internal sealed class Agent(ILogger log)
         var node = OcfEnvironment.Node;
         // A run has not ended.
         return File.Exists(Paths.Journal)
-            || status.IsDue || status.State == PatchState.Unusable
+            || status.Due.Count > 0
             // Only the worker asks dnf, because that takes longer than an operation may.
             || (Parameters.IsPackage(policy.Patch) && _packages.IsQueryDue(status.Kernel.Release))
             || IsProbationOver()

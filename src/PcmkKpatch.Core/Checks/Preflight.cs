@@ -166,6 +166,9 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     public static bool StopsEverything(Policy policy, DrainMode drain) =>
         drain == DrainMode.Standby || policy.Rollback == Rollback.Reboot;
 
+    /// <summary>The checks for that task.</summary>
+    public Preflight For(DueTask task) => this with { Patch = task.Patch, NewKernel = task.NewKernel };
+
     /// <summary>
     /// Asks the checks of a stage. The first issue that refuses ends it, so later checks are not asked.
     /// </summary>

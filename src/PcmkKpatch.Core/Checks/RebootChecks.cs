@@ -1,24 +1,5 @@
 namespace PcmkKpatch.Core.Checks;
 
-/// <summary>The newer kernel that is due on a node.</summary>
-public static class NewKernel
-{
-    /// <summary>
-    /// The reboot that is due. Null if the parameter reboot does not allow one, if the running kernel is the newest, or
-    /// if it is unknown what the boot loader starts next.
-    /// </summary>
-    public static KernelChange? Find(Policy policy, KernelView kernel, NodePorts ports)
-    {
-        if (policy.Reboot == KernelReboot.No
-            || !ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _)
-            || !KernelRelease.IsNewer(next, than: kernel.Release))
-            return null;
-        var mayWait = policy.Reboot == KernelReboot.Needed
-            && ports.Cluster.Read().Local is { } node && RebootNeed.Of(node).Answer == RebootAnswer.Wait;
-        return mayWait ? null : new KernelChange(kernel.Release, next);
-    }
-}
-
 /// <summary>May this node reboot into its newer kernel?</summary>
 public static class RebootChecks
 {

@@ -109,17 +109,6 @@ public sealed record RebootNeed(RebootAnswer Answer, string Why)
             : need;
     }
 
-    /// <summary>True if the reboot is due according to the parameter reboot and to what the node found out.</summary>
-    /// <param name="policy">The agent's parameters.</param>
-    /// <param name="text">What <see cref="TextOf"/> returned. Null if the node has not checked it yet.</param>
-    public static bool IsDue(Policy policy, string? text) => policy.Reboot switch
-    {
-        KernelReboot.Yes => true,
-        // If it is unknown, the worker tells you.
-        KernelReboot.Needed => text is not null && text.Split(' ')[0] != RebootAnswer.Wait.Word(),
-        _ => false,
-    };
-
     /// <summary>What a node published. The answer is unknown if it is about another kernel or patch.</summary>
     public static RebootNeed Of(NodeView node)
     {

@@ -107,10 +107,6 @@ public static class PatchStates
         var hasNewer = kernel.Patches.Any(patch => patch.InForce && PatchOrder.Compare(patch.Name, module.Name) > 0);
         return hasNewer ? PatchState.NewerInForce : PatchState.Due;
     }
-
-    /// <summary>The patch if it must be loaded, otherwise null.</summary>
-    public static PatchModule? FindDue(PatchChoice choice, KernelView kernel) =>
-        choice is PatchChoice.Found found && Check(choice, kernel) == PatchState.Due ? found.Module : null;
 }
 
 /// <summary>

@@ -25,40 +25,38 @@ public sealed partial class NodeRun
         // A requested rehearsal comes first. It does not matter whether a patch is due.
         run = WithRequestedRehearsal(run with { Policy = policy });
         var kernel = ports.Kernel.Read();
-        var due = run.Rehearsal is null ? FindDue(policy, kernel) : [new DueTask()];
+        var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, ports) : [new DueTask()];
         // A rehearsal, and a run that you start by hand, do not need an allowed rollout.
         var isPrivate = token is null && (run.Rehearsal is not null || ports.Host.IsDebugStart);
-        Issue? refusal = null;
-        foreach (var task in due)
+        var checks = PreflightOf(run with { NewKernel = null }, kernel) with
         {
-            var preflight = PreflightOf(run with { Patch = task.Patch, NewKernel = task.NewKernel }, kernel) with
-            {
-                Token = token,
-                NeedsToken = !isPrivate,
-                AsksDc = false,
-            };
-            refusal = ChooseReported(refusal, task.Unusable ?? preflight.Ask(Stage.Acquire).Refusal);
-            if (refusal is not null)
-                continue;
-            if (Turns.FindNodeAhead(run, token, task.Patch, preflight.Cluster) is { } ahead)
-                return WaitForTurnOf(ahead, run);
-            // If the DC still sleeps because of the last release, wait for it here, and not with the token.
-            var view = ports.Cluster.Read();
-            return WaitWhileMoving(run, view) ?? LetBetterNodeBegin(run, token, task.Patch, view) ?? TakeToken(
-                run with { HasPrivateToken = isPrivate, NewKernel = WithPatch(task.NewKernel, policy) },
-                token, view, due);
+            Token = token,
+            NeedsToken = !isPrivate,
+            AsksDc = false,
+        };
+        // The checks of the chosen task have read the cluster already.
+        var asked = checks;
+        var choice = DueWork.Choose(due, task => (asked = checks.For(task)).Ask(Stage.Acquire).Refusal);
+        if (choice.Chosen is not { } chosen)
+        {
+            return choice.Refused.Count == 0
+                ? StepResult.Done("no patch is due on this node")
+                : WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported));
         }
 
-        return refusal is null ? StepResult.Done("no patch is due on this node") : WaitFor(run, refusal);
+        if (Turns.FindNodeAhead(run, token, chosen.Patch, asked.Cluster) is { } ahead)
+            return WaitForTurnOf(ahead, run);
+        // If the DC still sleeps because of the last release, wait for it here, and not with the token.
+        var view = ports.Cluster.Read();
+        return WaitWhileMoving(run, view) ?? LetBetterNodeBegin(run, token, chosen.Patch, view) ?? TakeToken(
+            run with { HasPrivateToken = isPrivate, NewKernel = WithPatch(chosen.NewKernel, policy) },
+            token, view, due);
     }
 
     // A reboot and a patch may be due. If the patch only waits for its window, report what prevents the reboot. But do
     // not ask you yet whether to reboot: after the load, the node checks again whether that can wait.
-    private static Issue? ChooseReported(Issue? ofReboot, Issue? ofPatch)
-    {
-        var isPatchWaiting = ofPatch is not null && ScheduleChecks.IsOfTimetable(ofPatch.Id);
-        return isPatchWaiting && ofReboot?.Id != Catalogue.RebootNeedUnknown.Id ? ofReboot ?? ofPatch : ofPatch;
-    }
+    private static Issue ChooseReported(Issue ofReboot, Issue ofPatch) =>
+        ScheduleChecks.IsOfTimetable(ofPatch.Id) && ofReboot.Id != Catalogue.RebootNeedUnknown.Id ? ofReboot : ofPatch;
 
     // Choose the patch for the new kernel now. With patch=package this asks dnf, which may take minutes and needs the
     // network, so it must not happen while the node is drained.
@@ -69,21 +67,6 @@ public sealed partial class NodeRun
     // Null if there is none, or if it is unusable.
     private PatchModule? ChoosePatch(Policy policy, string release) =>
         (ports.Kernel.Choose(policy.Patch, release) as PatchChoice.Found)?.Module;
-
-    // A reboot comes first, because the node then loads the patch for its new kernel in the same run. If only the
-    // reboot is not possible now, the patch for the running kernel does not wait for it.
-    private List<DueTask> FindDue(Policy policy, KernelView kernel)
-    {
-        var due = new List<DueTask>();
-        if (NewKernel.Find(policy, kernel, ports) is { } newKernel)
-            due.Add(new DueTask { NewKernel = newKernel });
-        var choice = ports.Kernel.Choose(policy.Patch, kernel.Release);
-        if (choice is PatchChoice.Unusable unusable)
-            due.Add(new DueTask { Unusable = unusable.Why });
-        else if (PatchStates.FindDue(choice, kernel) is { } patch)
-            due.Add(new DueTask { Patch = patch });
-        return due;
-    }
 
     private Run WithRequestedRehearsal(Run run)
     {
@@ -156,13 +139,13 @@ public sealed partial class NodeRun
     private static StepResult WaitForNode(Run run, string why) =>
         StepResult.Wait(run, s_idlePoll, $"waiting for the token: {why}") with { State = NodeState.WaitingForNode };
 
-    private StepResult TakeToken(Run run, Token? token, ClusterView view, List<DueTask> due)
+    private StepResult TakeToken(Run run, Token? token, ClusterView view, IReadOnlyList<DueTask> due)
     {
         // Journal the run before it takes the token. The baseline is the largest part of the record, so the journal has
         // enough space for it later. And if the worker is killed right after it took the token, it knows its run.
         ports.Journal.Write(run with { ResourceBaseline = Baseline.Of(view) });
         // If this node crashes during the load and never comes back, only the token says which patch it was.
-        var build = due.Find(task => task.Patch is not null)?.Patch?.BuildId ?? "";
+        var build = due.FirstOrDefault(task => task.Patch is not null)?.Patch?.BuildId ?? "";
         return ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, UseOfToken(run), build))
             ? GoToNext(WithTokenTaken(run))
             : StepResult.Wait(run, TimeSpan.Zero, "another node took the token first");
@@ -179,16 +162,5 @@ public sealed partial class NodeRun
         return ports.Journal.FindEnded(token.Run) is { } ended
             ? StepResult.AtOnce(ReleaseAgain(ended))
             : Recover(run with { Id = token.Run }, token, "with a token that its journal does not know");
-    }
-
-    // What a run on this node would do.
-    private sealed record DueTask
-    {
-        public PatchModule? Patch { get; init; }
-
-        public KernelChange? NewKernel { get; init; }
-
-        /// <summary>Why the patch that the parameter names cannot be used.</summary>
-        public Issue? Unusable { get; init; }
     }
 }

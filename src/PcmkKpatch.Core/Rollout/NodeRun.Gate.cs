@@ -104,11 +104,11 @@ public sealed partial class NodeRun
     // If only the reboot is refused, the patch for the running kernel does not wait for it. Null if none can be loaded.
     private StepResult? TryWithoutReboot(Run run, KernelView kernel, string why)
     {
-        if (run.NewKernel is null
-            || PatchStates.FindDue(ports.Kernel.Choose(run.Policy.Patch, kernel.Release), kernel) is not { } patch)
+        if (run.NewKernel is null)
             return null;
-        var preflight = PreflightOf(run with { Patch = patch, NewKernel = null }, kernel) with { NeedsToken = false };
-        return preflight.Ask(Stage.Acquire).Refusal is null
+        var due = DueWork.Find(reboot: null, ports.Kernel.Choose(run.Policy.Patch, kernel.Release), kernel);
+        var checks = PreflightOf(run with { NewKernel = null }, kernel) with { NeedsToken = false };
+        return DueWork.Choose(due, task => checks.For(task).Ask(Stage.Acquire).Refusal).Chosen is not null
             ? StepResult.AtOnce(run with { NewKernel = null }) with { Message = $"not rebooted: {why}" }
             : null;
     }
@@ -118,7 +118,7 @@ public sealed partial class NodeRun
     {
         if (run.NewKernel is not { } planned)
             return null;
-        if (NewKernel.Find(run.Policy, kernel, ports)?.To != planned.To)
+        if (DueWork.ReadReboot(run.Policy, kernel, ports)?.To != planned.To)
             return $"{run.Node} does not start {planned.To} next any more";
         return ports.Cluster.ReadStandby().IsAdministrators
             ? $"an administrator put {run.Node} in standby, so it is not rebooted"
@@ -156,16 +156,16 @@ public sealed partial class NodeRun
     {
         var kernel = rehearsal.Kernel;
         var choice = ports.Kernel.Choose(run.Policy.Patch, kernel.Release);
+        var due = DueWork.Find(DueWork.ReadReboot(run.Policy, kernel, ports), choice, kernel);
         var realRun = rehearsal with
         {
             IsRehearsal = false,
-            Patch = PatchStates.FindDue(choice, kernel),
-            NewKernel = NewKernel.Find(run.Policy, kernel, ports),
+            Patch = due.FirstOrDefault(task => task.Patch is not null)?.Patch,
+            NewKernel = due.FirstOrDefault(task => task.NewKernel is not null)?.NewKernel,
         };
         List<Issue> issues =
             [.. warnings, .. realRun.Find(Scope.Patch, Stage.Gate), .. realRun.Find(Scope.Reboot, Stage.Gate)];
-        if (choice is PatchChoice.Unusable unusable)
-            issues.Add(unusable.Why);
+        issues.AddRange(due.Select(task => task.Unusable).OfType<Issue>());
         // A reboot always drains the node, and gates cannot switch off all of its checks.
         if (realRun.NewKernel is not null)
             issues = [.. issues.Union(realRun.Find(Scope.Node, Stage.Risk))];

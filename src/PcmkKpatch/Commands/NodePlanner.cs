@@ -85,9 +85,9 @@ internal sealed class NodePlanner(
         {
             var kernel = ports.Kernel.Read();
             plan = plan with { ReadNow = true, Kernel = kernel.Release, Patch = kernel.InForce };
-            var newKernel = NewKernel.Find(policy, kernel, ports);
+            var newKernel = DueWork.ReadReboot(policy, kernel, ports);
             var choice = newKernel is null ? ports.Kernel.Choose(policy.Patch, kernel.Release) : null;
-            var patch = choice is null ? null : PatchStates.FindDue(choice, kernel);
+            var patch = choice is not null && DueWork.Find(null, choice, kernel) is [var task] ? task.Patch : null;
             plan = plan with
             {
                 Due = choice is PatchChoice.Unusable ? null : newKernel is not null || patch is not null,
@@ -140,9 +140,8 @@ internal sealed class NodePlanner(
 
     /// <summary>The newer kernel into which the node would be rebooted, according to what it publishes.</summary>
     public string? FindNewKernel(NodeView node) =>
-        node.Published(AttributeNames.NextKernel) is { } next && node.Published(AttributeNames.Kernel) is { } running
-            && KernelRelease.IsNewer(next, than: running)
-            && RebootNeed.IsDue(policy, node.Published(AttributeNames.Reboot))
-                ? next
-                : null;
+        node.Published(AttributeNames.Kernel) is { } running
+            ? DueWork.FindReboot(
+                policy, running, node.Published(AttributeNames.NextKernel), node.Published(AttributeNames.Reboot))?.To
+            : null;
 }

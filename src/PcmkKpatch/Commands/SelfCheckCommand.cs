@@ -76,16 +76,11 @@ internal static class SelfCheck
     public static IEnumerable<Issue> FindInPatch(NodePorts ports, Policy policy)
     {
         var kernel = ports.Kernel.Read();
-        var choice = ports.Kernel.Choose(policy.Patch, kernel.Release);
-        if (choice is PatchChoice.Unusable unusable)
-            return [unusable.Why];
-        if (PatchStates.FindDue(choice, kernel) is not { } patch)
+        if (DueWork.Find(reboot: null, ports.Kernel.Choose(policy.Patch, kernel.Release), kernel) is not [var task])
             return [];
-        var preflight = new Preflight(ports, policy, ports.Host.Node, ThisHost.Now())
-        {
-            Kernel = kernel,
-            Patch = patch,
-        };
+        if (task.Unusable is { } unusable)
+            return [unusable];
+        var preflight = new Preflight(ports, policy, ports.Host.Node, ThisHost.Now()) { Kernel = kernel }.For(task);
         var levels = preflight.Levels;
         return preflight.Find(Scope.Patch, Stage.Gate).Where(issue => levels.LevelOf(issue) != GateLevel.Off);
     }

@@ -52,6 +52,8 @@ public sealed class PatchStateTests
     {
         var kernel = Views.Kernel with { Patches = patches };
         Assert.That(PatchStates.Check(s_wanted, kernel), Is.EqualTo(state));
-        Assert.That(PatchStates.FindDue(s_wanted, kernel), Is.EqualTo(state == PatchState.Due ? Views.Module : null));
+        Assert.That(
+            DueWork.Find(reboot: null, s_wanted, kernel).SingleOrDefault()?.Patch,
+            Is.EqualTo(state == PatchState.Due ? Views.Module : null));
     }
 }

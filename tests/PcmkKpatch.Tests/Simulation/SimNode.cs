@@ -312,8 +312,10 @@ internal sealed class SimNode
         && PatchStates.Check(new PatchChoice.Found(module), Kernel.View()) == PatchState.Due;
 
     /// <summary>The node starts a newer kernel at its next boot, and may be rebooted for that.</summary>
-    public bool IsRebootDue() => RebootNeed.IsDue(_world.Policy, RebootText)
-        && KernelRelease.IsNewer(Disk.Boot.NextKernel, than: Kernel.Running);
+    public bool IsRebootDue() => KernelRelease.IsNewer(Disk.Boot.NextKernel, than: Kernel.Running)
+        && (_world.Policy.Reboot == KernelReboot.Yes
+            || (_world.Policy.Reboot == KernelReboot.Needed
+                && RebootAnswer is not (null or Core.Checks.RebootAnswer.Wait)));
 
     public bool IsAnythingDue() => PatchIsDue() || IsRebootDue();
 

@@ -1,0 +1,80 @@
+namespace PcmkKpatch.Core.Checks;
+
+/// <summary>What a run on this node would do. A rehearsal has none of these.</summary>
+public sealed record DueTask
+{
+    public PatchModule? Patch { get; init; }
+
+    public KernelChange? NewKernel { get; init; }
+
+    /// <summary>Why the patch that the parameter names cannot be used. No run chooses such a task.</summary>
+    public Issue? Unusable { get; init; }
+}
+
+/// <summary>The task that a run would do now, and what keeps it from doing those that come first.</summary>
+public sealed record DueChoice(DueTask? Chosen, IReadOnlyList<(DueTask Task, Issue Why)> Refused);
+
+/// <summary>What is due on a node, and which of it a run does. The run, the agent and the commands ask this.</summary>
+public static class DueWork
+{
+    /// <summary>Reads what is due on this node.</summary>
+    public static IReadOnlyList<DueTask> Read(Policy policy, KernelView kernel, NodePorts ports) =>
+        Find(ReadReboot(policy, kernel, ports), ports.Kernel.Choose(policy.Patch, kernel.Release), kernel);
+
+    /// <summary>A reboot comes first, because its run also loads the patch for the new kernel.</summary>
+    /// <param name="reboot">The reboot that is due, or null.</param>
+    /// <param name="patch">The patch for the running kernel.</param>
+    /// <param name="kernel">The running kernel.</param>
+    public static IReadOnlyList<DueTask> Find(KernelChange? reboot, PatchChoice patch, KernelView kernel)
+    {
+        List<DueTask> due = reboot is null ? [] : [new() { NewKernel = reboot }];
+        if (patch is PatchChoice.Unusable unusable)
+            due.Add(new() { Unusable = unusable.Why });
+        else if (patch is PatchChoice.Found found && PatchStates.Check(patch, kernel) == PatchState.Due)
+            due.Add(new() { Patch = found.Module });
+        return due;
+    }
+
+    /// <summary>The first task that nothing refuses. So the patch does not wait for a reboot that is refused.</summary>
+    /// <param name="due">The tasks.</param>
+    /// <param name="findRefusal">The run asks the checks of one stage, and "plan" those of all stages.</param>
+    public static DueChoice Choose(IReadOnlyList<DueTask> due, Func<DueTask, Issue?> findRefusal)
+    {
+        var refused = new List<(DueTask, Issue)>();
+        foreach (var task in due)
+        {
+            if ((task.Unusable ?? findRefusal(task)) is not { } why)
+                return new DueChoice(task, refused);
+            refused.Add((task, why));
+        }
+
+        return new DueChoice(null, refused);
+    }
+
+    /// <summary>What a node publishes while no worker runs there.</summary>
+    public static NodeState StateOf(IReadOnlyList<DueTask> due) =>
+        due.Any(task => task.Unusable is null) ? NodeState.Due : NodeState.Idle;
+
+    /// <summary>The reboot that is due, from the boot loader itself. Null if none is.</summary>
+    public static KernelChange? ReadReboot(Policy policy, KernelView kernel, NodePorts ports) => FindReboot(
+        policy,
+        kernel.Release,
+        () => ports.BootLoader.ReadNextKernel().OrNull(),
+        () => ports.Cluster.Read().Local is { } node && RebootNeed.Of(node).Answer == RebootAnswer.Wait);
+
+    /// <summary>The same from the last self-check of a node, for those that cannot ask its boot loader.</summary>
+    /// <param name="policy">The agent's parameters.</param>
+    /// <param name="running">The release of its kernel.</param>
+    /// <param name="next">The release of the kernel that it starts next. Null if that is unknown.</param>
+    /// <param name="need">What <see cref="RebootNeed.TextOf"/> returned. Null if it has not checked that yet.</param>
+    public static KernelChange? FindReboot(Policy policy, string running, string? next, string? need) =>
+        FindReboot(policy, running, () => next, () => need is null || need.Split(' ')[0] == RebootAnswer.Wait.Word());
+
+    // If it is unknown whether the reboot may wait, it is due, and a check tells you.
+    private static KernelChange? FindReboot(Policy policy, string running, Func<string?> readNext, Func<bool> mayWait)
+    {
+        if (policy.Reboot == KernelReboot.No || readNext() is not { } next || !KernelRelease.IsNewer(next, running))
+            return null;
+        return policy.Reboot == KernelReboot.Needed && mayWait() ? null : new KernelChange(running, next);
+    }
+}
