@@ -60,7 +60,7 @@ public static class DueWork
         policy,
         kernel.Release,
         () => ports.BootLoader.ReadNextKernel().OrNull(),
-        () => ports.Cluster.Read().Local is { } node && RebootNeed.Of(node).Answer == RebootAnswer.Wait);
+        () => ports.Cluster.Read(asksDc: false).Local is { } node && RebootNeed.Of(node).Answer == RebootAnswer.Wait);
 
     /// <summary>The same from the last self-check of a node, for those that cannot ask its boot loader.</summary>
     /// <param name="policy">The agent's parameters.</param>

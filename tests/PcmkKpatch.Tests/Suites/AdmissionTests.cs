@@ -369,9 +369,10 @@ public sealed class AdmissionTests
 
     // The DC logs each question, and another node may be away for weeks.
     [Test]
-    public void a_node_that_waits_does_not_ask_the_dc()
+    public void a_node_that_waits_does_not_ask_the_dc([Values] KernelReboot reboot)
     {
-        var story = new Story();
+        var story = Story.WithNewKernel(new WorldOptions { Policy = Timing.Policy with { Reboot = reboot } });
+        story.World.Nodes.ForEach(node => node.RebootAnswer = RebootAnswer.Reboot);
         story.B.StaysDown = true;
         story.B.PowerOff("power cut");
         story.UntilReported(story.A, story.B.Name);
