@@ -194,6 +194,15 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     public IEnumerable<Issue> Find(Scope scope, Stage? stage = null) => s_checks
         .Where(check => check.Scope == scope && (stage is null || check.Stages.HasFlag(stage.Value))).SelectMany(Find);
 
+    /// <summary>All issues that only this node can find for its task, whatever their level and stage.</summary>
+    public IEnumerable<Issue> FindOnThisNode()
+    {
+        // A reboot takes longer than a patch, so a window may be too short only for this node.
+        var ofWindow = NewKernel is null ? [] : CheckTimetable().Where(issue =>
+            issue.Id == Catalogue.ScheduleTimeLeft.Id || issue.Id == Catalogue.ScheduleTooShort.Id);
+        return Find(Scope.ThisNode).Concat(Find(Scope.Patch)).Concat(Find(Scope.Reboot)).Concat(ofWindow);
+    }
+
     private IEnumerable<Issue> Find(Entry check) => check.Scope switch
     {
         Scope.Patch when Patch is null => [],

@@ -47,12 +47,21 @@ internal sealed class NodePlanner(
         };
         if (plan.NotPatched is not null)
             return plan;
-        var issues = new List<Issue>();
-        plan = node.Name == view.LocalNode ? PlanThisNode(plan, issues) : PlanOtherNode(plan, node, issues);
+        plan = plan with { IsSimulated = isSimulated };
+        return node.Name == view.LocalNode ? PlanThisNode(plan, node) : PlanOtherNode(plan, node);
+    }
+
+    /// <summary>The issues of that level, as they are reported.</summary>
+    public static IReadOnlyList<Issue> AtLevel(GateLevel level, GateLevels levels, IEnumerable<Issue> issues) =>
+        [.. issues.Where(issue => levels.LevelOf(issue) == level).Select(levels.Weigh).OfType<Issue>().Distinct()];
+
+    // Adds what every node can find out about that one.
+    private NodePlan Complete(NodePlan plan, NodeView node, List<Issue> issues)
+    {
         // A reboot drains its node even with drain=none.
         var isRebooted = plan.NewKernel is not null && !_isRehearsal;
         var drain = node.Standby || isRebooted ? DrainMode.Standby : policy.Drain;
-        issues.AddRange(checks(node.Name, drain).Find(Scope.Node, isSimulated ? null : Stage.Acquire));
+        issues.AddRange(checks(node.Name, drain).Find(Scope.Node, plan.IsSimulated ? null : Stage.Acquire));
         var levels = policy.Levels(drain, isRebooted);
         // Another node knows best what it waits for. A missing permission is reported once for the whole cluster.
         var isWaiting = !plan.ReadNow && NodeState.Parse(node.State).IsKeptWaiting;
@@ -64,10 +73,9 @@ internal sealed class NodePlanner(
             Refused = AtLevel(GateLevel.Refuse, levels, issues),
             Warnings = AtLevel(GateLevel.Warn, levels, issues),
             DrainedBy = drain,
-            IsSimulated = isSimulated,
         };
         // The checks report why a forecast is unknown.
-        return !isSimulated ? plan : plan with
+        return !plan.IsSimulated ? plan : plan with
         {
             Drain = drain == DrainMode.None ? null : FactReader.Try(() => ports.Forecast.Drain(node.Name)).OrNull(),
             Reboot = reboots ? FactReader.Try(() => ports.Forecast.Drain(node.Name)).OrNull() : null,
@@ -75,56 +83,67 @@ internal sealed class NodePlanner(
         };
     }
 
-    /// <summary>The issues of that level, as they are reported.</summary>
-    public static IReadOnlyList<Issue> AtLevel(GateLevel level, GateLevels levels, IEnumerable<Issue> issues) =>
-        [.. issues.Where(issue => levels.LevelOf(issue) == level).Select(levels.Weigh).OfType<Issue>().Distinct()];
-
-    private NodePlan PlanThisNode(NodePlan plan, List<Issue> issues)
+    private NodePlan PlanThisNode(NodePlan plan, NodeView node)
     {
         try
         {
             var kernel = ports.Kernel.Read();
             plan = plan with { ReadNow = true, Kernel = kernel.Release, Patch = kernel.InForce };
-            var newKernel = DueWork.ReadReboot(policy, kernel, ports);
-            var choice = newKernel is null ? ports.Kernel.Choose(policy.Patch, kernel.Release) : null;
-            var patch = choice is not null && DueWork.Find(null, choice, kernel) is [var task] ? task.Patch : null;
-            plan = plan with
-            {
-                Due = choice is PatchChoice.Unusable ? null : newKernel is not null || patch is not null,
-                DuePatch = patch?.Name,
-                NewKernel = newKernel?.To,
-            };
-            var preflight = checks(view.LocalNode, policy.Drain);
-            if (!_isRehearsal)
-            {
-                if (choice is PatchChoice.Unusable unusable)
-                    issues.Add(unusable.Why);
-                // Your gate_command may refuse this node for months. That only matters if something is due.
-                if (newKernel is null && patch is null)
-                    return plan;
-                preflight = preflight with { Kernel = kernel, Patch = patch, NewKernel = newKernel };
-            }
-
-            issues.AddRange(preflight.Find(Scope.ThisNode));
-            issues.AddRange(preflight.Find(Scope.Patch));
-            issues.AddRange(preflight.Find(Scope.Reboot));
-            // A reboot takes longer than a patch, so a window may be too short only for this node.
-            var ofCluster = newKernel is null ? [] : preflight.Find(Scope.Cluster);
-            string[] tooShort = [Catalogue.ScheduleTimeLeft.Id, Catalogue.ScheduleTooShort.Id];
-            issues.AddRange(ofCluster.Where(issue => tooShort.Contains(issue.Id)));
+            var due = DueWork.Read(policy, kernel, ports);
+            NodePlan PlanOf(DueTask? task) => PlanTask(plan, node, kernel, task);
+            // "check" reports what prevents the reboot as it is, because you have asked for reboots.
+            return purpose == PlanPurpose.Rollout && due.Count > 1
+                ? Choose(due, PlanOf)
+                : PlanOf(due is [var first, ..] ? first : null);
         }
         catch (ToolFailedException e)
         {
-            issues.Add(Catalogue.KernelUnknown.With(e.Message));
+            return Complete(plan, node, [Catalogue.KernelUnknown.With(e.Message)]);
         }
-
-        return plan;
     }
 
-    private NodePlan PlanOtherNode(NodePlan plan, NodeView node, List<Issue> issues)
+    // If the run would do none of the tasks, the plan is that of the first.
+    private static NodePlan Choose(IReadOnlyList<DueTask> due, Func<DueTask, NodePlan> planOf)
+    {
+        var plans = new List<NodePlan>();
+        var choice = DueWork.Choose(due, task =>
+        {
+            plans.Add(planOf(task));
+            return plans[^1].Refused is [var refusal, ..] ? refusal : null;
+        });
+        if (choice is not { Chosen: not null, Refused: [{ Task.NewKernel: { } reboot }] })
+            return plans[0];
+        var ofReboot = plans[0].Refused.Select(issue =>
+            issue with { Why = $"no reboot into {reboot.To}: {issue.Why}", Severity = Severity.Warning });
+        return plans[1] with { Warnings = [.. ofReboot, .. plans[1].Warnings] };
+    }
+
+    private NodePlan PlanTask(NodePlan plan, NodeView node, KernelView kernel, DueTask? task)
+    {
+        plan = plan with
+        {
+            Due = task?.Unusable is null ? task is not null : null,
+            DuePatch = task?.Patch?.Name,
+            NewKernel = task?.NewKernel?.To,
+        };
+        var preflight = checks(view.LocalNode, policy.Drain);
+        List<Issue> issues = [];
+        var failure = Attempt.Run(() => issues.AddRange(task switch
+        {
+            _ when _isRehearsal => preflight.FindOnThisNode(),
+            // Your gate_command may refuse this node for months. That only matters if something is due.
+            null => [],
+            { Unusable: { } unusable } => [unusable],
+            _ => (preflight with { Kernel = kernel }).For(task).FindOnThisNode(),
+        }));
+        return Complete(plan, node, failure is null ? issues : [.. issues, Catalogue.KernelUnknown.With(failure)]);
+    }
+
+    private NodePlan PlanOtherNode(NodePlan plan, NodeView node)
     {
         var state = NodeState.Parse(node.State);
         var due = state.IsDue;
+        List<Issue> issues = [];
         if (due is null && !_isRehearsal)
         {
             issues.Add(state.ActionRequired
@@ -133,9 +152,7 @@ internal sealed class NodePlanner(
         }
 
         var newKernel = due == false ? null : FindNewKernel(node);
-        if (newKernel is not null)
-            return plan with { Due = true, NewKernel = newKernel };
-        return plan with { Due = due };
+        return Complete(plan with { Due = newKernel is null ? due : true, NewKernel = newKernel }, node, issues);
     }
 
     /// <summary>The newer kernel into which the node would be rebooted, according to what it publishes.</summary>

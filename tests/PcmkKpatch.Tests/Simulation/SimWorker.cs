@@ -244,5 +244,5 @@ internal sealed class SimWorker(World world, SimNode node)
 
     private RolloutWorker Machine() => new(Ports, () => world.MomentOn(node));
 
-    private NodePorts Ports => field ??= world.Options.WrapPorts(SimPorts.Of(world, node), node);
+    public NodePorts Ports => field ??= world.Options.WrapPorts(SimPorts.Of(world, node), node);
 }

@@ -184,3 +184,10 @@ internal class ForwardingHost(IHost inner) : IHost
 
     public virtual string NewRunId() => inner.NewRunId();
 }
+
+/// <summary>auto_tie_breaker: one of two nodes loses quorum when the other one is away.</summary>
+internal sealed class TieBreaker(IImpactForecast inner) : ForwardingForecast(inner)
+{
+    public override VotesView Votes() =>
+        base.Votes() with { Quorum = 2, TwoNode = false, WaitForAll = false, AutoTieBreaker = true };
+}

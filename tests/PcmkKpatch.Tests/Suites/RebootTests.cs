@@ -384,10 +384,4 @@ public sealed class RebootTests
         story.World.Admin.StandbyOn(story.B);
         story.Until(() => story.A.Kernel.Running == SimKernel.NewerRelease, "the other node is rebooted");
     }
-
-    private sealed class TieBreaker(IImpactForecast inner) : ForwardingForecast(inner)
-    {
-        public override VotesView Votes() =>
-            base.Votes() with { Quorum = 2, TwoNode = false, WaitForAll = false, AutoTieBreaker = true };
-    }
 }
