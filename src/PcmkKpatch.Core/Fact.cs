@@ -65,6 +65,36 @@ public sealed class ToolFailedException(string command, int? exitCode, string re
     public string Reason { get; } = reason;
 }
 
+/// <summary>What the worker and the agent survive. Anything else is an error in this program.</summary>
+public static class Failures
+{
+    /// <summary>A tool failed, or a file that an adapter uses directly.</summary>
+    public static bool IsOfToolOrFile(Exception e) =>
+        e is ToolFailedException or IOException or UnauthorizedAccessException;
+
+    /// <returns>Null if it worked, otherwise why not.</returns>
+    internal static string? Catch(Action action)
+    {
+        try
+        {
+            action();
+            return null;
+        }
+        catch (Exception e) when (IsOfToolOrFile(e))
+        {
+            return e.Message;
+        }
+    }
+
+    /// <summary>True if the answer is yes. False if it is no, or if it cannot be read.</summary>
+    internal static bool IsTrue(Func<bool> read)
+    {
+        var isTrue = false;
+        _ = Catch(() => isTrue = read());
+        return isTrue;
+    }
+}
+
 /// <summary>A point in time by two clocks. Core has no clock, so callers pass this in.</summary>
 /// <param name="Wall">The system clock, for messages and records. It may jump, so no deadline depends on it.</param>
 /// <param name="Uptime">Time since boot, for deadlines. It never jumps and restarts at 0 with each boot.</param>

@@ -8,8 +8,6 @@ namespace PcmkKpatch;
 /// </summary>
 internal sealed class Services
 {
-    private readonly ProbationStore _probation = new();
-
     public Services() => Cluster = new PacemakerCluster(() => Host.Node);
 
     public SysKernel Kernel { get; } = new();
@@ -33,7 +31,10 @@ internal sealed class Services
         var cluster = new PacemakerCluster(() => Host.Node) { RestoresAttributes = true };
         // Each step replaces this forecast by its own.
         var ports = Ports(cluster, new PacemakerForecast(), kernel, packages);
-        return new WorkerLoop(ports, cluster.BeginForecast, _probation, log).Execute();
+        var process = new WorkerProcess(ports, cluster.BeginForecast);
+        var worker = new WorkerPorts(
+            process, new NodePublisher(Host), new CibQuarantines(Host), Notifier: process, new WorkerLog(Host, log));
+        return new WorkerLoop(new WorkerCycle(ports, worker, WorkerTimes.Default), log).Execute();
     }
 
     /// <summary>
@@ -59,7 +60,7 @@ internal sealed class Services
         Packages: packages,
         Boot: new BootFolder(),
         BootLoader: new BootLoader(),
-        Probation: _probation,
+        Probation: new ProbationStore(),
         Journal: JournalFile.OfThisNode,
         Host: Host,
         Rehearsals: new CibRehearsals(),

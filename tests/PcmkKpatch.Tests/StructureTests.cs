@@ -17,8 +17,8 @@ public sealed class StructureTests
     // Each folder of the core may only use those before it. So every folder can be understood without the later ones.
     private static readonly string[] s_folders =
     [
-        "Cluster", "Kernel", "Schedule", "Configuration", "Runs", "Notices", "Ports", "Checks", "Rollout", "Metrics",
-        "LiveStatus",
+        "Cluster", "Kernel", "Schedule", "Configuration", "Runs", "Notices", "Ports", "Checks", "Rollout", "Service",
+        "Metrics", "LiveStatus",
     ];
 
     private static readonly IReadOnlyList<SyntaxTree> s_code =

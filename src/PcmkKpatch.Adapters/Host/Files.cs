@@ -144,7 +144,7 @@ internal static class Files
     public static FileStream Open(string path)
     {
         // If the file is missing, opening it reports that. Most files need no stat(), because only regular files and
-        // links have a length. It would load Mono's library, which takes a tenth of a monitor's time.
+        // links have a length.
         var isRegular = new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 };
         if (!isRegular && Syscall.stat(path, out var stat) == 0 && KindOf(stat) is { } kind)
             throw new IOException($"it is {kind}, not a regular file");

@@ -39,13 +39,13 @@ internal static class Notifier
     /// <returns>Null if it was started, or if there is none.</returns>
     public static NotifyFailure? Announce(Notice notice, string? program)
     {
-        if (NoticeLog.WasSent(notice))
+        if (SentNotices.Log.WasSent(notice))
             return null;
         _ = JournalEntries.Write($"{notice.Node}: {notice.Why}; see pcmk-kpatch status", notice.Event.Level, notice);
         var failure = program is null ? null : Start(program, notice);
         // If the program is missing, each monitor would write the journal entry again until you fix that.
         if (failure is not { MayPass: true } || Syscall.access(program!, AccessModes.X_OK) != 0)
-            NoticeLog.Add(notice);
+            SentNotices.Log.Add(notice);
         return failure;
     }
 
@@ -75,47 +75,12 @@ internal static class Notifier
     }
 }
 
-/// <summary>Why the notify program was not started.</summary>
-/// <param name="Why">The reason.</param>
-/// <param name="MayPass">It may help to try again.</param>
-internal sealed record NotifyFailure(string Why, bool MayPass);
-
-/// <summary>
-/// Remembers which lasting problems were announced, and why. So each is announced only once, however often a run is
-/// tried again, the worker restarts or the agent checks. If the file cannot be written, only this process remembers.
-/// </summary>
-internal static class NoticeLog
+/// <summary>The file of the <see cref="NoticeLog"/>. If it cannot be written, only this process remembers.</summary>
+internal static class SentNotices
 {
     private static Dictionary<string, string>? s_notWritten;
 
-    /// <summary>This problem was announced, for the same reason.</summary>
-    public static bool WasSent(Notice notice) =>
-        notice.Event.Lasts && Read().GetValueOrDefault(notice.RememberedAs) == ReasonOf(notice);
-
-    /// <summary>Notes that this was announced.</summary>
-    public static void Add(Notice notice)
-    {
-        if (!notice.Event.Lasts)
-            return;
-        var sent = Read();
-        sent[notice.RememberedAs] = ReasonOf(notice);
-        Write(sent);
-    }
-
-    /// <summary>These problems are over. If they come back, they are announced again.</summary>
-    public static void Reset(params IEnumerable<Event> events)
-    {
-        var sent = Read();
-        var over = events.Select(which => which.Name).Where(sent.ContainsKey).ToList();
-        if (over.Count == 0)
-            return;
-        over.ForEach(name => sent.Remove(name));
-        Write(sent);
-    }
-
-    // A blocked worker may fail in another way each time it tries again.
-    private static string ReasonOf(Notice notice) =>
-        notice.Event == Event.WorkerBlocked ? "any" : notice.Problem.ReplaceLineEndings(" ");
+    public static NoticeLog Log => new(Read, Write);
 
     private static Dictionary<string, string> Read() => s_notWritten ?? Files.ReadPairs(Paths.Announced);
 

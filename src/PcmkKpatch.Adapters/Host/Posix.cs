@@ -27,7 +27,7 @@ internal static partial class Posix
         return fd >= 0 ? fd : throw Failed(path);
     }
 
-    /// <summary>Locks an open file until it is closed. Each monitor calls this, so it does not use Mono.</summary>
+    /// <summary>Locks an open file until it is closed. Mono.Unix has no flock().</summary>
     /// <returns>False if it is locked already.</returns>
     public static bool TryLock(SafeFileHandle file) => ChangeLock(file, Exclusive | WithoutWaiting) == 0;
 
@@ -93,10 +93,7 @@ internal static partial class Posix
         }
     }
 
-    /// <summary>
-    /// The error of the last system call. Read it only once: in native code the first read may load a library, which
-    /// changes the error.
-    /// </summary>
+    /// <summary>The error of the last system call.</summary>
     public static ToolFailedException Failed(string path) => Failed(path, Stdlib.GetLastError());
 
     /// <summary>The same for an error that is known.</summary>

@@ -42,7 +42,6 @@ internal sealed class ProbationStore : IProbationStore
         _newlyQuarantined.Add(probation);
     }
 
-    /// <summary>What was quarantined since the last call, so that the administrator is notified.</summary>
     public IReadOnlyList<PatchProbation> TakeNewlyQuarantined()
     {
         PatchProbation[] taken = [.. _newlyQuarantined.DistinctBy(patch => patch.BuildId)];
@@ -56,10 +55,6 @@ internal sealed class ProbationStore : IProbationStore
     public static IReadOnlyList<PatchProbation> List() => Directory.Exists(Paths.Quarantine)
         ? [.. Directory.EnumerateFiles(Paths.Quarantine, "*.json").Order(StringComparer.Ordinal).Select(ReadFile)]
         : [];
-
-    /// <summary>The patches that crashed this node, including one that the worker has not quarantined yet.</summary>
-    public static IEnumerable<PatchProbation> ListCrashes(IHost host) =>
-        new ProbationStore().Read() is { } left && left.Boot != host.BootId ? List().Append(left) : List();
 
     /// <summary>
     /// Ends the quarantine of a patch on this node, also if the worker has not written it yet. The agent then starts a

@@ -12,26 +12,18 @@ internal static class NodeAttributes
 
     /// <summary>Publishes the values that have changed. An empty value deletes its attribute.</summary>
     /// <param name="values">The attributes.</param>
-    /// <param name="onlyIfIdle">
-    /// Publish nothing while the DC is busy: after a change, it starts nothing new until all operations have ended.
-    /// </param>
-    /// <param name="onlyIfJoined">
-    /// Publish nothing before this node has joined, because attrd writes to the CIB (law 5). An idle DC implies that.
-    /// </param>
-    /// <returns>False if something is not published yet: the DC is busy, or this node has not joined.</returns>
+    /// <param name="onlyIf">Is asked if there is something to write. If it says no, nothing is published.</param>
+    /// <returns>False if something is not published yet.</returns>
     /// <exception cref="ToolFailedException">
     /// attrd_updater failed, or all attributes together took too long. The next call writes the rest.
     /// </exception>
-    public static bool Publish(
-        IReadOnlyDictionary<string, string> values, bool onlyIfIdle = false, bool onlyIfJoined = false)
+    public static bool Publish(IReadOnlyDictionary<string, string> values, Func<bool> onlyIf)
     {
         var published = Files.ReadPairs(Paths.Published);
         var changed = values.Where(v => published.GetValueOrDefault(v.Key) != Shown(v.Value)).ToList();
         if (changed.Count == 0)
             return true;
-        if (onlyIfIdle && !PacemakerCluster.IsIdle())
-            return false;
-        if (onlyIfJoined && !CibWriter.HasJoined(CrmNode.LocalName()))
+        if (!onlyIf())
             return false;
         Send(changed, published);
         return true;
@@ -135,67 +127,4 @@ internal static class NodeAttributes
 
     // Every tool runs in the C locale, and attrd_updater then rejects other characters.
     private static string Shown(string value) => string.Concat(value.Select(c => c is >= ' ' and <= '~' ? c : '?'));
-}
-
-/// <summary>Publishes what this node knows about itself.</summary>
-internal static class NodePublisher
-{
-    /// <summary>
-    /// The cluster may have been restarted. Then all attributes of this node are gone, and its versions may be new. So
-    /// the next call publishes everything again, and a new self-check is due.
-    /// </summary>
-    public static void NoteRestart()
-    {
-        NodeAttributes.Forget();
-        File.Delete(Paths.SelfChecked);
-        var version = Versions.Installed();
-        FirstSeenFile.Update(before => before.With(FirstSeen.Version, version, DateTimeOffset.UtcNow));
-    }
-
-    /// <summary>Publishes only what the node is doing, at once.</summary>
-    public static void Publish(NodeState state) => NodeAttributes.Publish(
-        new Dictionary<string, string> { [AttributeNames.State] = state.ToAttribute() }, onlyIfJoined: true);
-
-    /// <param name="kernel">The kernel as it was just read.</param>
-    /// <param name="rehearsed">The result of this node's rehearsals. Null leaves the published one unchanged.</param>
-    /// <param name="state">What the node is doing.</param>
-    /// <param name="onlyIfIdle">Publish nothing while the DC is busy.</param>
-    /// <returns>False if the DC is busy, so that something is not published yet.</returns>
-    public static bool Publish(KernelView kernel, string? rehearsed, NodeState state, bool onlyIfIdle)
-    {
-        var patches = kernel.InForce;
-        var now = DateTimeOffset.UtcNow;
-        var facts = NodeFacts.Read();
-        var isNew = false;
-        var ages = FirstSeenFile.Update(before =>
-        {
-            var after = before.With(FirstSeen.Kernel, kernel.Release, now).With(FirstSeen.Patch, patches, now);
-            isNew = after != before;
-            if (facts is null)
-                return after;
-            after = after.With(FirstSeen.Packages, facts.Packages, now);
-            return facts.HaveDifferentPackages is { } differ
-                ? after.With(FirstSeen.Difference, differ ? "packages" : null, now)
-                : after;
-        });
-        // The last self-check was about another kernel or patch. So the next monitor starts a new one.
-        if (isNew && ages is not null)
-            File.Delete(Paths.SelfChecked);
-        var values = new Dictionary<string, string>
-        {
-            [AttributeNames.Kernel] = kernel.Release,
-            [AttributeNames.NextKernel] = facts?.NextKernel ?? "",
-            [AttributeNames.Patch] = patches,
-            [AttributeNames.Version] = ages?[FirstSeen.Version]?.Value ?? "",
-            [AttributeNames.Packages] = ages?[FirstSeen.Packages]?.Value ?? "",
-            [AttributeNames.Reboot] = facts?.Reboot ?? "",
-            [AttributeNames.Since] = ages?.Text ?? "",
-            [AttributeNames.Product] = ThisProgram.Version,
-        };
-        if (rehearsed is not null)
-            values[AttributeNames.Rehearsal] = rehearsed;
-        // This comes last, because the next node begins when it sees it.
-        values[AttributeNames.State] = state.ToAttribute();
-        return NodeAttributes.Publish(values, onlyIfIdle);
-    }
 }

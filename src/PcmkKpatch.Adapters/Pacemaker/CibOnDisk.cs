@@ -16,25 +16,22 @@ internal static class CibOnDisk
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
     private static readonly byte[] s_endOfNodes = "</nodes>"u8.ToArray();
 
-    /// <summary>The part of <see cref="CibAdmin.Ours"/> that a monitor needs.</summary>
-    internal sealed record RolloutState(Token? Token, RehearsalRequest? Rehearsal, IReadOnlyList<string> InOurStandby);
-
     /// <summary>
     /// Reads the token, the requested rehearsal and the nodes in our standby. Anything missing or unreadable is left
     /// out.
     /// </summary>
-    public static RolloutState Read()
+    public static StoredCib Read()
     {
         try
         {
             var start = ReadStart();
             var token = ValueIn(start, CibAdmin.TokenId) is { } text ? Token.Parse(text) : null;
             var request = ValueIn(start, CibAdmin.RehearsalId) is { } words ? RehearsalRequest.Parse(words) : null;
-            return new RolloutState(token, request, InOurStandby(start));
+            return new StoredCib(token, request, InOurStandby(start));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ToolFailedException)
         {
-            return new RolloutState(null, null, []);
+            return new StoredCib(null, null, []);
         }
     }
 

@@ -78,7 +78,7 @@ internal sealed class CibHolds : IHoldStore
             .OfType<string>(),
     ];
 
-    public void Quarantine(Quarantine quarantine) => CibQuarantines.Publish(quarantine);
+    public void Quarantine(Quarantine quarantine) => CibQuarantines.Create(quarantine);
 
     /// <summary>Reads all holds, also expired ones, with their place in the CIB.</summary>
     public static IReadOnlyList<StoredHold> ReadStored() => CibAdmin.QueryOurs().Holds;
@@ -128,41 +128,31 @@ internal sealed record StoredHold(string? Node, string Id, Hold Hold)
 }
 
 /// <summary>The quarantines in the CIB, one value for each crash.</summary>
-internal static class CibQuarantines
+internal sealed class CibQuarantines(IHost host) : IQuarantineRecords
 {
-    /// <summary>
-    /// Publishes the patches that crashed this node, and forgets those that you have cleared on another node. The agent
-    /// does this when it is probed, because no run begins elsewhere before that has ended (law 7).
-    /// </summary>
-    public static void Update(IHost host)
-    {
-        foreach (var patch in ProbationStore.ListCrashes(host))
-        {
-            var quarantine = new Quarantine(host.Node, patch.Boot, patch.Patch, patch.BuildId, DateTimeOffset.UtcNow);
-            var text = CibOnDisk.ReadValue(IdOf(quarantine));
-            if (text is null)
-                Publish(quarantine);
-            else if (text == Quarantine.Cleared)
-                Clear(quarantine, host);
-        }
-    }
+    public IReadOnlyList<PatchProbation> ReadOwn() => ProbationStore.List();
 
-    public static void Publish(Quarantine quarantine) =>
-        CibAdmin.Create(new CibValue(IdOf(quarantine), quarantine.Text));
+    public PatchProbation? ReadProbation() => new ProbationStore().Read();
+
+    public string? ReadStored(Quarantine crash) => CibOnDisk.ReadValue(IdOf(crash));
+
+    public void Publish(Quarantine crash) => Create(crash);
+
+    public static void Create(Quarantine crash) => CibAdmin.Create(new CibValue(IdOf(crash), crash.Text));
 
     /// <summary>Allows the patch again. Another node that crashed with it still has its own record.</summary>
-    public static void Clear(Quarantine quarantine, IHost host)
+    public void Clear(Quarantine crash)
     {
-        if (quarantine.Node != host.Node)
+        if (crash.Node != host.Node)
         {
-            CibAdmin.Put(new CibValue(IdOf(quarantine), Quarantine.Cleared));
+            CibAdmin.Put(new CibValue(IdOf(crash), Quarantine.Cleared));
             return;
         }
 
         // Before this node has joined, its CIB may be out of date.
         CibWriter.RequireMembership();
-        ProbationStore.ClearQuarantine(quarantine.Build, host);
-        CibAdmin.Delete(IdOf(quarantine));
+        ProbationStore.ClearQuarantine(crash.Build, host);
+        CibAdmin.Delete(IdOf(crash));
     }
 
     private static string IdOf(Quarantine quarantine) =>

@@ -28,6 +28,9 @@ public interface IProbationStore
     /// <summary>Remembers that the patch crashed this node, until you clear it.</summary>
     void Quarantine(PatchProbation probation);
 
+    /// <summary>What this process has quarantined since the last call, so that you are notified.</summary>
+    IReadOnlyList<PatchProbation> TakeNewlyQuarantined();
+
     /// <summary>The build ids of the patches that crashed this node.</summary>
     IReadOnlyCollection<string> ReadQuarantined();
 }

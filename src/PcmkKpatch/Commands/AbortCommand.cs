@@ -10,21 +10,19 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
         _ => new AbortCommand(services.Tokens, services.Host).Execute())
     {
         Description = "Ends the run on this node: removes a patch that is not in force yet, keeps one that is in "
-            + "force, and ends the standby. The rollout halts. Also returns a parked node to service.",
+            + "force, and ends the standby. The rollout halts. Also returns a parked node to service. After an abort "
+            + "in the pause, the patch is still set up to be loaded at boot. After one in the soak, it is not.",
         Example = "pcmk-kpatch abort",
     };
 
     public int Execute()
     {
         var entry = JournalFile.OfThisNode.Read();
-        if (entry.Run is null && entry.Damaged is null)
-            return ReleaseForgottenToken();
-
-        if (entry.Run is { Phase: Phase.Acquire } waiting)
-        {
-            return Terminal.Refuse("this node is only waiting for its turn, and nothing was changed. To prevent that "
-                + $"its run begins: pcmk-kpatch hold {waiting.Node}");
-        }
+        var plan = OperatorRules.Abort(entry, hasToken: () => tokens.Read()?.IsHeldOn(host.Node) == true);
+        if (plan.Refusal is { } refusal)
+            return Terminal.Refuse(refusal);
+        if (!plan.WritesRequest)
+            return FollowWorker(DateTimeOffset.UtcNow, "The token is released as soon as the worker continues");
 
         var since = DateTimeOffset.UtcNow;
         Files.WriteDurably(Paths.Abort, Encoding.UTF8.GetBytes(Caller.Name));
@@ -41,12 +39,6 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
 
         return result;
     }
-
-    // The token can name a run that has ended, for example after an old CIB was restored. If the agent is stopped here,
-    // as in an administrator's standby, only this command notices that.
-    private int ReleaseForgottenToken() => tokens.Read()?.IsHeldOn(host.Node) == true
-        ? FollowWorker(DateTimeOffset.UtcNow, "The token is released as soon as the worker continues")
-        : Terminal.Refuse("this node has no run to abort. To see which node has one: pcmk-kpatch status");
 
     private int FollowWorker(DateTimeOffset since, string later)
     {

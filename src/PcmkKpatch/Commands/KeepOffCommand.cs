@@ -221,7 +221,9 @@ internal sealed class KeepOffCommand(ICluster cluster, IHost host)
         try
         {
             NodeAttributes.Forget();
-            NodeAttributes.Publish(AttributeNames.OfAgent.ToDictionary(name => name, _ => ""), onlyIfJoined: true);
+            NodeAttributes.Publish(
+                AttributeNames.OfAgent.ToDictionary(name => name, _ => ""),
+                onlyIf: () => CibWriter.HasJoined(CrmNode.LocalName()));
         }
         catch (ToolFailedException)
         {

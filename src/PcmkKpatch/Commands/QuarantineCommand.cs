@@ -20,14 +20,15 @@ internal static class QuarantineCommand
     {
         if (clears && OperatorAction.WhyNotHere() is { } why)
             return Terminal.Refuse(why);
+        var records = new CibQuarantines(host);
         // This node may have records that you have cleared on another one.
         if (clears)
-            CibQuarantines.Update(host);
+            CrashRecords.Update(records, host, DateTimeOffset.UtcNow);
         var quarantines = CibAdmin.QueryOurs().Quarantines;
         foreach (var one in quarantines)
         {
             if (clears)
-                CibQuarantines.Clear(one, host);
+                records.Clear(one);
             var crash = $"{one.Patch} (build {one.Build}): {one.Node} crashed with it, noted {TimeText.Utc(one.Since)}";
             Terminal.Print(clears ? $"{crash}. It can be loaded again" : crash);
         }

@@ -1,9 +1,6 @@
 namespace PcmkKpatch.Commands;
 
-/// <summary>
-/// pcmk-kpatch release: takes the token from a node that is down. The rollout is halted then, not free: you look at
-/// what that node left behind first, and "resume" is a second decision.
-/// </summary>
+/// <summary>pcmk-kpatch release: takes the token from a node that is down, and halts the rollout.</summary>
 internal sealed class ReleaseCommand(ICluster cluster, ITokenStore tokens, IHost host)
 {
     public static Subcommand Define(Services services)
@@ -26,28 +23,27 @@ internal sealed class ReleaseCommand(ICluster cluster, ITokenStore tokens, IHost
     /// </param>
     public int Execute(string? confirmed)
     {
-        // Read the token before the cluster: so the holder's state is never older than the token that is replaced.
         var token = tokens.Read();
         var view = cluster.Read();
-        if (ReleaseChecks.Check(token, view, confirmed).FirstOrDefault() is { } issue)
+        var user = Caller.SudoUser is { } name ? $"{name} (sudo)" : "root";
+        var by = $"{user} on {view.LocalNode}";
+        var plan = OperatorRules.Release(token, view, confirmed, by, DateTimeOffset.UtcNow);
+        if (plan.Refusal is { } issue)
             return Terminal.Refuse($"{issue.Why}. What to do: {issue.Remedy}");
 
         var holder = token!.Node;
-        var user = Caller.SudoUser is { } name ? $"{name} (sudo)" : "root";
-        var by = $"{user} on {view.LocalNode}";
-        var why = confirmed is null ? $"because {holder} is down" : $"who says that {holder} is down";
-        if (token.Build.Length > 0)
+        if (plan.Quarantine is { } suspect)
         {
-            // Only the node knows whether it crashed with the patch, and it may never come back.
-            CibQuarantines.Publish(new(holder, token.Boot, "a patch", token.Build, DateTimeOffset.UtcNow));
+            CibQuarantines.Create(suspect);
             Terminal.Print($"The patch of that run (build {token.Build}) may have crashed {holder}. No node loads it "
                 + "until you clear it, even if that node never comes back: pcmk-kpatch quarantine --clear");
         }
 
-        if (!tokens.Swap(token, Token.Released(token, by, why, DateTimeOffset.UtcNow)))
+        if (!tokens.Swap(token, plan.Next))
             return Terminal.Refuse("the token has just changed. Look at pcmk-kpatch status, and try again");
 
         var done = $"the token was taken from {holder}, and the rollout is halted";
+        var why = OperatorRules.DescribeRelease(token, confirmed);
         OperatorAction.Announce(host, Event.TokenReleased, $"{done}: {by}, {why}");
         Terminal.Print(done);
         Terminal.Print($"If {holder} comes back, it finishes its own run and leaves the token alone.");

@@ -17,53 +17,33 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
         var token = tokens.Read();
         if (OperatorAction.WhyNotHere() is { } why)
             return Terminal.Refuse(why);
-        return token?.State switch
-        {
-            null => AllowFirst(),
-            TokenState.Free => Report("The rollout is not halted", isHalted: false),
-            TokenState.Halted => Continue(token),
-            TokenState.Held => Terminal.Refuse(
-                $"nothing was changed, because {token.Node} is in its run. Try again when it has ended"),
-            // Only "status" knows whether services are down. Then a reboot would be wrong.
-            TokenState.Parked => Terminal.Refuse(
-                NodeState.JoinRemedy($"{token.Node} is parked: {token.Reason}", "see pcmk-kpatch status")),
-            _ => Terminal.Refuse($"this version cannot read the token: {token.Text}. Another node runs a newer "
-                + "pcmk-kpatch: upgrade this node"),
-        };
-    }
-
-    private int AllowFirst()
-    {
-        if (FactReader.Try(ClusterQuery.ReadConfig).OrNull() is { Agents: [] })
-        {
-            return Terminal.Refuse("nothing was allowed, because the agent is not configured. Type: "
-                + $"{Catalogue.AgentNone.Command}. Then: pcmk-kpatch check");
-        }
-
-        return Free(
-            null,
-            "the rollout may begin",
-            "The rollout may begin. Each node loads its patch in its turn: pcmk-kpatch status --watch");
-    }
-
-    private int Continue(Token halted)
-    {
-        // A halt also ends a rehearsal, but after Ctrl-C its request is still there. The other nodes would take part as
-        // soon as the token is free. A hold does not prevent that.
-        if (CibRehearsals.ReadRequest() is { IsUnreadable: false } request)
+        var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest);
+        if (plan.Refusal is { } refusal)
+            return Terminal.Refuse(refusal);
+        if (plan.Next is null)
+            return Report("The rollout is not halted", isHalted: false);
+        if (plan.Cancels is { } request)
             RehearseCommand.Cancel(request);
-        return Free(
-            halted,
-            $"the rollout may continue; it was halted since {halted.Since}: {halted.Reason}",
-            $"The rollout may continue. It was halted since {halted.Since}: {halted.Reason}");
+        if (!tokens.Swap(token, plan.Next))
+            return Terminal.Refuse("the token has just changed. Look at pcmk-kpatch status, and try again");
+        return token is null ? ReportFirst() : ReportResumed(token);
     }
 
-    private int Free(Token? token, string notice, string done)
+    private static bool LacksAgent() => FactReader.Try(ClusterQuery.ReadConfig).OrNull() is { Agents: [] };
+
+    private int ReportFirst()
     {
-        if (!tokens.Swap(token, Token.Free))
-            return Terminal.Refuse("the token has just changed. Look at pcmk-kpatch status, and try again");
-        OperatorAction.Announce(host, Event.RolloutResumed, notice);
-        return Report(done, token?.State == TokenState.Halted);
+        OperatorAction.Announce(host, Event.RolloutResumed, "the rollout may begin");
+        return Report(
+            "The rollout may begin. Each node loads its patch in its turn: pcmk-kpatch status --watch",
+            isHalted: false);
+    }
+
+    private int ReportResumed(Token halted)
+    {
+        var since = $"halted since {halted.Since}: {halted.Reason}";
+        OperatorAction.Announce(host, Event.RolloutResumed, $"the rollout may continue; it was {since}");
+        return Report($"The rollout may continue. It was {since}", isHalted: true);
     }
 
     // A run needs more than the token. If the rest cannot be read, "status" says so.

@@ -181,7 +181,7 @@ internal static class SelfCheckCommand
         var old = DriftChecks.IsReporter(view) ? DriftChecks.Check(view, DateTimeOffset.UtcNow).ToList() : [];
         if (old.Count == 0)
         {
-            NoticeLog.Reset(Event.NodesDiffer);
+            SentNotices.Log.Reset(Event.NodesDiffer);
             return;
         }
 

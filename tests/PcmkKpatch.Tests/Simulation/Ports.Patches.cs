@@ -71,7 +71,16 @@ internal sealed partial class SimPorts
     {
         if (!node.Disk.Quarantined.Contains(probation.BuildId))
             node.Disk.Quarantined.Add(probation.BuildId);
+        node.Disk.Crashes[probation.BuildId] = probation;
+        node.Worker.NewlyQuarantined.Add(probation);
     });
+
+    IReadOnlyList<PatchProbation> IProbationStore.TakeNewlyQuarantined()
+    {
+        PatchProbation[] taken = [.. node.Worker.NewlyQuarantined.DistinctBy(patch => patch.BuildId)];
+        node.Worker.NewlyQuarantined.Clear();
+        return taken;
+    }
 
     IReadOnlyCollection<string> IProbationStore.ReadQuarantined() =>
         Call("Probation.ReadQuarantined", () => node.Disk.Quarantined.ToArray());

@@ -34,7 +34,11 @@ internal sealed class SimDisk
 
     public PatchProbation? Probation { get; set; }
 
+    /// <summary>The build ids of the patches that crashed this node.</summary>
     public List<string> Quarantined { get; } = [];
+
+    /// <summary>What the worker has noted about each of them.</summary>
+    public Dictionary<string, PatchProbation> Crashes { get; } = [];
 
     /// <summary>Our drop-in keeps kpatch.service from loading any patch.</summary>
     public bool IsKpatchServicePrevented =>

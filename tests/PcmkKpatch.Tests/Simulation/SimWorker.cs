@@ -29,6 +29,9 @@ internal sealed class SimWorker(World world, SimNode node)
     /// </summary>
     public List<Notice> Notices { get; } = [];
 
+    /// <summary>What this process has quarantined, and not reported yet.</summary>
+    public List<PatchProbation> NewlyQuarantined { get; } = [];
+
     public void Start()
     {
         if (Runs || !node.PoweredOn)

@@ -135,6 +135,8 @@ internal class ForwardingProbation(IProbationStore inner) : IProbationStore
 
     public virtual void Quarantine(PatchProbation probation) => inner.Quarantine(probation);
 
+    public virtual IReadOnlyList<PatchProbation> TakeNewlyQuarantined() => inner.TakeNewlyQuarantined();
+
     public virtual IReadOnlyCollection<string> ReadQuarantined() => inner.ReadQuarantined();
 }
 

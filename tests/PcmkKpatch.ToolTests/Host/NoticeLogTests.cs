@@ -10,11 +10,11 @@ internal sealed class NoticeLogTests
     {
         RootOnly.CreateFolder(Paths.Runtime);
 
-        NoticeLog.Add(new Notice(Event.WorkerBlocked, "n1", "crm_mon: no answer in 30 s"));
+        SentNotices.Log.Add(new Notice(Event.WorkerBlocked, "n1", "crm_mon: no answer in 30 s"));
 
         var next = new Notice(Event.WorkerBlocked, "n1", "cibadmin: no answer in 30 s");
-        Assert.That(NoticeLog.WasSent(next), Is.True);
-        NoticeLog.Reset(Event.WorkerBlocked);
-        Assert.That(NoticeLog.WasSent(next), Is.False);
+        Assert.That(SentNotices.Log.WasSent(next), Is.True);
+        SentNotices.Log.Reset(Event.WorkerBlocked);
+        Assert.That(SentNotices.Log.WasSent(next), Is.False);
     });
 }

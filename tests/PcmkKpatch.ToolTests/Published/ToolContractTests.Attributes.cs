@@ -49,18 +49,18 @@ internal sealed partial class ToolContractTests
         Install("attrd_updater", reply);
         if (isPublished)
         {
-            NodeAttributes.Publish(idle);
+            NodeAttributes.Publish(idle, () => true);
             NodeAttributes.PublishPrivately(AttributeNames.Progress, "soak");
         }
         else
         {
-            AssertFails(() => NodeAttributes.Publish(idle), reply);
+            AssertFails(() => NodeAttributes.Publish(idle, () => true), reply);
             AssertFails(() => NodeAttributes.PublishPrivately(AttributeNames.Progress, "soak"), reply);
         }
 
         // The next monitor calls the tool only if the value is missing.
         Shell.WriteProgram("/usr/sbin/attrd_updater", "touch /run/called");
-        NodeAttributes.Publish(idle);
+        NodeAttributes.Publish(idle, () => true);
         Assert.That(File.Exists("/run/called"), Is.EqualTo(!isPublished));
     });
 

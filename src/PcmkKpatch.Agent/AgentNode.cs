@@ -1,0 +1,96 @@
+using Microsoft.Extensions.Logging;
+
+namespace PcmkKpatch.Ocf;
+
+/// <summary>This node, as an operation of the agent sees it. Nearly all of that is in small files.</summary>
+internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgentNode
+{
+    // An operation has little time, and the next monitor asks again.
+    private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(3);
+
+    public IHost Host => host;
+
+    public DateTimeOffset Now => DateTimeOffset.UtcNow;
+
+    public TimeSpan Uptime => ThisHost.Now().Uptime;
+
+    public bool IsWorkerRunning => WorkerLock.IsHeld();
+
+    public bool HasJournal => File.Exists(Paths.Journal);
+
+    public TimeSpan TimeSinceStart => AgeOf(Paths.Parameters);
+
+    public TimeSpan TimeSinceSelfCheck => AgeOf(Paths.SelfChecked);
+
+    private static string ByHand => $"{Caller.Name}{WorkerUnit.ByHand}";
+
+    public StoredCib ReadCib() => CibOnDisk.Read();
+
+    // To ask the boot loader would take longer than all the rest.
+    public (KernelView Kernel, IReadOnlyList<DueTask> Due) ReadDue(Policy policy)
+    {
+        var kernel = sys.ReadBriefly();
+        var choice = sys.Choose(policy.Patch, kernel.Release);
+        var facts = policy.Reboot == KernelReboot.No ? null : NodeFacts.Read();
+        var reboot = DueWork.FindReboot(policy, kernel.Release, facts?.NextKernel, facts?.Reboot);
+        return (kernel, DueWork.Find(reboot, choice, kernel));
+    }
+
+    public IReadOnlyList<Run> ReadRehearsals() => new EndedRuns().Rehearsals();
+
+    public PatchProbation? ReadProbation() => new ProbationStore().Read();
+
+    public bool IsPackageQueryDue(string release) => new Packages(log, () => Uptime).IsQueryDue(release);
+
+    public void ForgetPackageQuery() => File.Delete(Paths.Package);
+
+    // Since Pacemaker 2.1.7, this is a time, or 0.
+    public bool IsOffline(string other) => FactReader.IsTrue(() =>
+        CibAdmin.Has($"/cib/status/node_state[@uname=\"{other}\" and (@crmd='offline' or @crmd='0')]", s_deadline));
+
+    public IReadOnlyDictionary<string, string> ReadTrialMessages() =>
+        FactReader.Try(() => NodeAttributes.Read(AttributeNames.Trial, s_deadline)).OrNull()
+            ?? new Dictionary<string, string>();
+
+    public string? FindStuckWorker() => Heartbeat.FindStuckWorker() is { } stuck
+        ? $"{stuck.What} (process {stuck.Process?.ToString() ?? "unknown"})"
+        : null;
+
+    public string? ReadRequiredAction() => ActionRequiredFile.Read();
+
+    public void ClearRequiredAction() => ActionRequiredFile.Clear();
+
+    public void StartWorker(bool isByHand)
+    {
+        try
+        {
+            WorkerUnit.Start(isByHand ? ByHand : WorkerUnit.ByTheCluster);
+        }
+        catch (ToolFailedException e) when (!isByHand)
+        {
+            log.WorkerNotStarted(e.Message);
+            throw;
+        }
+    }
+
+    public void NoteDebugStart() => WorkerUnit.NoteStartedBy(ByHand);
+
+    public bool NoteStop() => WorkerUnit.NoteAgentStopped();
+
+    public void StartSelfCheck()
+    {
+        Files.Write(Paths.SelfChecked, "");
+        SystemdRun.StartSelfCheck();
+    }
+
+    public void Announce(Notice notice, Policy policy)
+    {
+        if (Notifier.Announce(notice, policy.Notify) is { } failure)
+            log.NotNotified(notice.Node, failure.Why);
+    }
+
+    public void Warn(string warning) => log.Warn(warning);
+
+    // The clock may have been set back.
+    private static TimeSpan AgeOf(string file) => (DateTime.UtcNow - File.GetLastWriteTimeUtc(file)).Duration();
+}

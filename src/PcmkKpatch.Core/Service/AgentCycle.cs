@@ -1,0 +1,164 @@
+namespace PcmkKpatch.Core.Service;
+
+/// <summary>
+/// What the agent's operations do on a member of the cluster. They read the state and start the worker, but never wait
+/// for it. Their caller knows the OCF standard: parameters, exit codes and time limits.
+/// </summary>
+public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantineRecords quarantines, WorkerTimes times)
+{
+    // Always the same reason, because crm_mon would keep the first one. Pacemaker's executor only reports a monitor
+    // again if its exit code has changed: send_cmd_complete_notify() in daemons/execd/execd_commands.c.
+    public const string YouMustAct = "you must act: run pcmk-kpatch status";
+
+    /// <summary>Starts the worker even if no patch is due: it cleans up whatever was left behind before.</summary>
+    /// <param name="isByHand">You have typed debug-start.</param>
+    public void Start(bool isByHand)
+    {
+        StartSelfCheckIfDue(node.ReadCib().Token);
+        if (!node.IsWorkerRunning)
+        {
+            node.ClearRequiredAction();
+            // If you start the agent again, you want the worker to ask dnf again.
+            node.ForgetPackageQuery();
+            // If a start fails, the cluster keeps the agent off this node. The next monitor also starts the worker.
+            if (isByHand)
+                node.StartWorker(isByHand);
+            else
+                _ = TryStartWorker();
+        }
+        else if (isByHand)
+        {
+            // The worker may be waiting until the rollout is allowed. Tell it that it need not wait for that.
+            node.ClearRequiredAction();
+            node.NoteDebugStart();
+        }
+    }
+
+    /// <summary>A worker that has passed the gate finishes its run, because its own standby stops the agent.</summary>
+    public void Stop()
+    {
+        if (node.NoteStop())
+            return;
+        node.ClearRequiredAction();
+        StartWorkerInOurStandby();
+    }
+
+    /// <summary>A node that joins the cluster is probed, even if it is in standby. Its attributes are gone.</summary>
+    public void ProbeStopped()
+    {
+        var failure = Failures.Catch(() =>
+        {
+            publisher.Forget();
+            CrashRecords.Update(quarantines, node.Host, node.Now);
+            StartWorkerInOurStandby();
+        });
+        if (failure is not null)
+            node.Warn(failure);
+    }
+
+    /// <param name="policy">The agent's parameters.</param>
+    /// <param name="isProbe">In maintenance mode, a restart of the cluster only probes the agent again.</param>
+    /// <returns>Why the resource is degraded. Null if it is not.</returns>
+    public string? Monitor(Policy policy, bool isProbe)
+    {
+        if (isProbe)
+            publisher.NoteRestart();
+        var workerRuns = node.IsWorkerRunning;
+        var cib = node.ReadCib();
+        // Reading the rehearsals costs more than the rest of the monitor, so do it only if one was requested.
+        var rehearsals = workerRuns || cib.Rehearsal is null ? null : node.ReadRehearsals();
+        var (kernel, due) = node.ReadDue(policy);
+        var seen = new MonitorView(policy, cib, kernel, due, rehearsals);
+        // A worker publishes everything itself.
+        if (!workerRuns)
+            Publish(seen);
+        StartSelfCheckIfDue(cib.Token);
+        var isOverdue = ReportOtherRun(cib.Token, policy);
+        // A worker that hangs cannot report it. Its node may be in standby, and all other nodes wait for it.
+        if (workerRuns && node.FindStuckWorker() is { } stuck)
+        {
+            node.Announce(new Notice(Event.WorkerStuck, node.Host.Node, stuck), policy);
+            return YouMustAct;
+        }
+
+        if (!workerRuns && WorkerStart.IsNeeded(node, seen) && TryStartWorker() is { } failure)
+            return failure;
+        // Our standby may keep the agent stopped on the parked node. Then only other nodes can show it in crm_mon.
+        var isParked = cib.Token is { State: TokenState.Parked };
+        var isLeftInStandby = cib.InOurStandby.Any(other => cib.Token?.HasRunOn(other) != true);
+        return isOverdue || node.ReadRequiredAction() is not null || isParked || isLeftInStandby ? YouMustAct : null;
+    }
+
+    private void Publish(MonitorView seen)
+    {
+        var rehearsed = seen.Rehearsals is { } done ? RehearsalOutcome.TextToPublish(done, seen.Cib.Rehearsal) : null;
+        try
+        {
+            CrashRecords.Update(quarantines, node.Host, node.Now);
+            publisher.PublishAll(seen.Kernel, rehearsed, DueWork.StateOf(seen.Due), onlyIf: publisher.IsIdle);
+        }
+        catch (ToolFailedException e)
+        {
+            node.Warn($"the state of this node was not published to the cluster: {e.Message}");
+        }
+    }
+
+    // A node that hangs in its run, or does not return from its reboot, cannot report it. Neither can one that has
+    // crashed, and it may never come back. Returns true if that run is overdue.
+    private bool ReportOtherRun(Token? token, Policy policy)
+    {
+        if (token is not { State: TokenState.Held } || token.Node == node.Host.Node)
+            return false;
+        void Report(Issue issue, string name) =>
+            node.Announce(new(Event.ActionRequired, token.Node, issue.ToString()) { RememberedAs = name }, policy);
+        if (!policy.IsOverdue(token, node.Now))
+        {
+            if (!token.IsReboot && node.IsOffline(token.Node))
+                Report(Catalogue.TokenDown.With(token.Node, token.Since), "lost-run");
+            return false;
+        }
+
+        // The worker reports that only while it waits for the token. It may wait for you instead, or hang.
+        var overdue = TokenChecks.DescribeOverdue(token);
+        if (node.ReadRequiredAction()?.StartsWith(overdue.ToString(), StringComparison.Ordinal) != true)
+            Report(overdue, "overdue-run");
+        return true;
+    }
+
+    // "check" shows its findings. With reboot=yes, the monitor learns from it that a reboot is due. It also keeps
+    // quarantined patches from being loaded at boot.
+    private void StartSelfCheckIfDue(Token? token)
+    {
+        var isReturning = token is { State: TokenState.Held } && node.TimeSinceStart < times.TimeToReturn;
+        if (isReturning || node.TimeSinceSelfCheck < times.SelfCheckInterval)
+            return;
+        try
+        {
+            node.StartSelfCheck();
+        }
+        catch (ToolFailedException e)
+        {
+            node.Warn($"this node could not check itself: {e.Message}");
+        }
+    }
+
+    // Returns why it has failed, or null.
+    private string? TryStartWorker()
+    {
+        try
+        {
+            node.StartWorker(isByHand: false);
+            return null;
+        }
+        catch (ToolFailedException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private void StartWorkerInOurStandby()
+    {
+        if (!node.IsWorkerRunning && WorkerStart.IsNeededWithoutAgent(node))
+            node.StartWorker(isByHand: false);
+    }
+}

@@ -1,0 +1,113 @@
+namespace PcmkKpatch.Core.Service;
+
+/// <summary>When the worker tells the other nodes what. A failure is only logged: the run must go on.</summary>
+internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
+{
+    // After a shorter wait, the run continues before you could see why it waits.
+    private static readonly TimeSpan s_shortestVisible = TimeSpan.FromMilliseconds(250);
+
+    private readonly IPublisher _publisher = worker.Publisher;
+    private StepResult? _unpublished;
+    private bool _isHistoryPublished;
+    private bool _isFailurePublished;
+    private string? _progress;
+
+    /// <summary>False while the last step waits until the cluster is idle.</summary>
+    public bool IsComplete => _unpublished is null;
+
+    public void Publish(StepResult step)
+    {
+        // The history comes first. A node that sees that this one is patched must also find its run.
+        Try(() => PublishRecords(step));
+        Try(() => PublishState(step));
+        Try(() => PublishProgress(step));
+    }
+
+    public void PublishAgain()
+    {
+        if (_unpublished is { } step)
+            Try(() => PublishState(step));
+    }
+
+    public void PublishQuarantines() => Try(UpdateQuarantines);
+
+    /// <summary>Other nodes wait until this one has published something. In a run, they show its progress.</summary>
+    public void PublishFailure(ToolFailedException failure, bool isReported) => Try(() =>
+    {
+        if (ports.Journal.Read().Run is { Phase: not Phase.Acquire } run)
+        {
+            (_progress, _isFailurePublished) = (null, true);
+            var progress = NodeState.OfFailure(run, failure, isReported);
+            _publisher.PublishProgress(progress.ToAttribute(), inBackground: false);
+        }
+        else if (ports.Host.ReadPolicy() is not null)
+        {
+            PublishAllIfIdle(NodeState.OfFailure(failure, isReported));
+        }
+    });
+
+    private void Try(Action publish)
+    {
+        if (Failures.Catch(publish) is { } failure)
+            worker.Log.NotPublished(failure);
+    }
+
+    private void UpdateQuarantines() => CrashRecords.Update(worker.Quarantines, ports.Host, worker.Process.Now.Wall);
+
+    // Never during a run, because Pacemaker checks everything again after each change of its configuration. If this
+    // fails, the next step or worker publishes them.
+    private void PublishRecords(StepResult step)
+    {
+        var isOver = step.After is null;
+        if (!isOver && step.Run is { Phase: not Phase.Acquire })
+            return;
+        UpdateQuarantines();
+        var hasNewRun = isOver && step.Run is not null;
+        if (_isHistoryPublished && !hasNewRun)
+            return;
+        _publisher.PublishHistory();
+        _isHistoryPublished = true;
+    }
+
+    // Each change delays the services that are moving. So a run only publishes its phases, and those at the right
+    // moments. Everything else waits until the cluster is idle.
+    private void PublishState(StepResult step)
+    {
+        // If this fails, it is not tried again.
+        _unpublished = null;
+        var isInRun = step.Run is { Phase: not Phase.Acquire };
+        if (step.State is not { } state || (!isInRun && ports.Host.ReadPolicy() is null))
+            return;
+        if (step.MayPublishAll)
+            Try(() => _unpublished = PublishAllIfIdle(state) ? null : step);
+        // Other nodes wait for it.
+        if (isInRun)
+            _publisher.Publish(state, onlyIf: _publisher.HasJoined);
+    }
+
+    private bool PublishAllIfIdle(NodeState state)
+    {
+        var rehearsed = ports.Journal.ReadRehearsals();
+        // If there are several, publish the one that was asked for: other nodes wait for it. An old configuration may
+        // have brought that request back.
+        var request = rehearsed.Count > 1 ? ports.Rehearsals.Read() : null;
+        var outcome = RehearsalOutcome.TextToPublish(rehearsed, request);
+        return _publisher.PublishAll(ports.Kernel.Read(), outcome, state, onlyIf: _publisher.IsIdle);
+    }
+
+    // Publishes only what lasts long enough to be seen.
+    private void PublishProgress(StepResult step)
+    {
+        var isNewPhase = step.Run?.Phase != step.PreviousRun?.Phase;
+        var mayTakeLong = isNewPhase && step.Run is { Phase: Phase.Gate or Phase.Install or Phase.Load }
+            or { Phase: Phase.Confirm, Policy.HealthCheck: not null };
+        if (step.After < s_shortestVisible && !mayTakeLong && !_isFailurePublished)
+            return;
+        var progress = step.Progress?.ToString() ?? "";
+        if (progress == _progress)
+            return;
+        // The next step begins at once, and does not wait for attrd. If this fails, status only lacks a detail.
+        _publisher.PublishProgress(progress, inBackground: mayTakeLong);
+        (_progress, _isFailurePublished) = (progress, false);
+    }
+}

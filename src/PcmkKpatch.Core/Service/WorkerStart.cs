@@ -1,0 +1,42 @@
+namespace PcmkKpatch.Core.Service;
+
+/// <summary>Must the agent start the worker? It only asks that while none is running.</summary>
+internal static class WorkerStart
+{
+    /// <param name="node">The node.</param>
+    /// <param name="seen">What the monitor has read already.</param>
+    public static bool IsNeeded(IAgentNode node, MonitorView seen) =>
+        // A run has not ended.
+        node.HasJournal
+        || seen.Due.Count > 0
+        // Only the worker asks dnf, because that takes longer than an operation may.
+        || (Parameters.IsPackage(seen.Policy.Patch) && node.IsPackageQueryDue(seen.Kernel.Release))
+        // The worker deletes its file, unless the patch still waits for its trial under load.
+        || (node.ReadProbation() is { } probation && !(probation.EndsAt > node.Uptime))
+        // This node holds the token but has no run. That happens if an old CIB was pushed from a file. All other nodes
+        // would wait for this one, so the worker gives the token back.
+        || seen.Cib.Token?.IsHeldOn(node.Host.Node) == true
+        || IsAskedForTrial(node, seen)
+        || (seen.Rehearsals is { } done
+            && RehearsalNotes.IsWanted(seen.Cib.Rehearsal!, node.Host.Node, done, node.Now));
+
+    /// <summary>
+    /// If an old CIB is pushed from a file, our standby can come back without a run. It keeps the agent stopped here.
+    /// </summary>
+    public static bool IsNeededWithoutAgent(IAgentNode node) => node.ReadCib().InOurStandby.Contains(node.Host.Node);
+
+    // The run of another node waits for a trial under load on this one. Only the worker can answer it.
+    private static bool IsAskedForTrial(IAgentNode node, MonitorView seen) =>
+        seen.Cib.Token is { State: TokenState.Held, IsRehearsal: false } held
+        && TrialWatch.MayBeAsked(seen.Policy, seen.Kernel)
+        && TrialQuestion.Find(node.Host.Node, held, node.ReadTrialMessages()) is not null;
+}
+
+/// <summary>What each monitor reads.</summary>
+/// <param name="Policy">The agent's parameters.</param>
+/// <param name="Cib">The CIB on this node's disk.</param>
+/// <param name="Kernel">The running kernel.</param>
+/// <param name="Due">What is due.</param>
+/// <param name="Rehearsals">The last rehearsals of this node. Null if none is requested, or if a worker runs.</param>
+internal sealed record MonitorView(
+    Policy Policy, StoredCib Cib, KernelView Kernel, IReadOnlyList<DueTask> Due, IReadOnlyList<Run>? Rehearsals);
