@@ -41,8 +41,8 @@ internal sealed record CibConfiguration
     public ImmutableDictionary<string, string> Quarantines { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>The last runs of each node.</summary>
-    public ImmutableDictionary<string, NodeHistory> Histories { get; init; } =
-        ImmutableDictionary<string, NodeHistory>.Empty;
+    public ImmutableDictionary<string, StoredHistory> Histories { get; init; } =
+        ImmutableDictionary<string, StoredHistory>.Empty;
 
     /// <summary>The text of the requested rehearsal, or null.</summary>
     public string? Rehearsal { get; init; }
@@ -66,6 +66,12 @@ internal sealed record CibConfiguration
     public ImmutableHashSet<string> Deleted { get; init; } = [];
 }
 
+/// <summary>The last runs of a node, as it has written them.</summary>
+internal sealed record StoredHistory(string Text)
+{
+    public NodeHistory Parsed { get; } = NodeHistory.Parse(Text)!;
+}
+
 /// <summary>
 /// One partition's copy of the configuration and status. As in the real CIB, every write is atomic within its
 /// partition, and none needs quorum.
@@ -73,6 +79,7 @@ internal sealed record CibConfiguration
 internal sealed class Cib
 {
     private CibConfiguration _configuration = new();
+    private StoredCib? _stored;
 
     public CibConfiguration Configuration
     {
@@ -84,6 +91,7 @@ internal sealed class Cib
             if (_configuration.Rehearsal != value.Rehearsal)
                 ParsedRequest = value.Rehearsal is { } request ? RehearsalRequest.Parse(request) : null;
             _configuration = value;
+            _stored = null;
             Epoch++;
             HasManyUpdates = false;
         }
@@ -99,6 +107,12 @@ internal sealed class Cib
     public Token ParsedToken { get; private set; } = Core.Cluster.Token.Free;
 
     public RehearsalRequest? ParsedRequest { get; private set; }
+
+    /// <summary>What the agent and a waiting worker read of it.</summary>
+    public StoredCib Stored => _stored ??= new(
+        Token is null ? null : ParsedToken,
+        ParsedRequest,
+        [.. _configuration.Standby.Where(node => node.Value == Standby.OurValue).Select(node => node.Key)]);
 
     /// <summary>The patches that no node loads.</summary>
     public IEnumerable<Quarantine> Quarantines =>
@@ -119,8 +133,9 @@ internal sealed class Cib
     public void SetToken(string? text) => Configuration = _configuration with { Token = text };
 
     /// <summary>This is a part of the change that releases the token, so it has no epoch of its own.</summary>
-    public void AddToLastChange(NodeHistory history) =>
-        _configuration = _configuration with { Histories = _configuration.Histories.SetItem(history.Node, history) };
+    public void AddToLastChange(StoredHistory history) => _configuration = With(history);
+
+    public void SetHistory(StoredHistory history) => Configuration = With(history);
 
     public void SetQuarantine(string key, string? text) => Configuration = _configuration with
     {
@@ -184,6 +199,9 @@ internal sealed class Cib
 
     public bool InMaintenance(string node) =>
         _configuration.Maintenance || _configuration.MaintenanceNodes.Contains(node);
+
+    private CibConfiguration With(StoredHistory history) =>
+        _configuration with { Histories = _configuration.Histories.SetItem(history.Parsed.Node, history) };
 
     private static bool IsTrue(string? value) => value is "on" or "true" or "yes" or "y" or "1";
 }

@@ -4,7 +4,8 @@ namespace PcmkKpatch.Tests.Simulation;
 internal sealed partial class SimPorts
 {
     IReadOnlyList<NodeHistory> ITrials.ReadHistories() => Call<NodeHistory[]>(
-        "Trials.ReadHistories", () => [.. world.Cluster.CibOf(node).Configuration.Histories.Values]);
+        "Trials.ReadHistories",
+        () => [.. world.Cluster.CibOf(node).Configuration.Histories.Values.Select(one => one.Parsed)]);
 
     IReadOnlyDictionary<string, string> ITrials.ReadMessages() => Call("Trials.ReadMessages", () =>
         (node.Partition?.Members ?? []).Where(member => member is { TrialMessage.Length: > 0, IsOldVersion: false })

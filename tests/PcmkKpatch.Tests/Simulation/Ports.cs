@@ -24,13 +24,13 @@ internal sealed partial class SimPorts(World world, SimNode node)
     private int _runs;
     private TimeSpan _nextRestore;
 
-    public static NodePorts Of(World world, SimNode node)
-    {
-        var ports = new SimPorts(world, node);
-        return new NodePorts(
-            ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports, ports,
-            ports);
-    }
+    /// <summary>No call fails, and none is counted.</summary>
+    public bool IsReliable { get; init; }
+
+    public NodePorts All =>
+        new(this, this, this, this, this, this, this, this, this, this, this, this, this, this, this, this);
+
+    public static NodePorts Of(World world, SimNode node) => new SimPorts(world, node).All;
 
     string IHost.BootId => node.BootId;
 
@@ -38,7 +38,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     string IHost.StartedBy => "the agent";
 
-    bool IHost.IsDebugStart => node.IsDebugStart;
+    bool IHost.IsDebugStart => node.Runtime.IsDebugStart;
 
     // Lost attributes are restored at most once a minute, like PacemakerCluster does it.
     ClusterView ICluster.Read(bool asksDc)
@@ -91,7 +91,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
         if (!world.Cluster.SwapToken(node, from, to))
             return false;
         if (ended.Rehearsal is null && from is not null && to is not null)
-            world.Cluster.PublishHistory(node, ended);
+            world.Cluster.AddHistory(node, ended);
         return true;
     });
 
@@ -311,6 +311,8 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     private T Call<T>(string port, Func<T> effect)
     {
+        if (IsReliable)
+            return effect();
         var life = node.Worker.Life;
         var call = new PortCall(++world.PortCalls, node, port);
         world.Trace.Note(world.Now, node.Name, port, node.Disk.Journal);

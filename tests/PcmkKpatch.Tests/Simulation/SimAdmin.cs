@@ -193,13 +193,17 @@ internal sealed class SimAdmin(World world)
     {
         if (!node.PoweredOn)
             return;
-        world.Trace.Note(world.Now, "admin", "abort on", node);
+        var journal = new JournalEntry(node.Disk.Journal, node.Disk.Damaged ? "damaged" : null);
+        var plan = OperatorRules.Abort(journal, () => node.Partition?.Cib.ParsedToken.IsHeldOn(node.Name) == true);
+        world.Trace.Note(world.Now, "admin", $"abort on {node}:", plan);
+        if (plan.Refusal is not null)
+            return;
         world.Laws.AbortRequested(node);
-        // Without a run, the request is not written. And the worker is only started if the token names the node.
-        if (node.Disk.Journal is not null)
-            node.IsAbortRequested = true;
-        else if (node.Partition?.Cib.ParsedToken.IsHeldOn(node.Name) == true)
-            node.Worker.Start();
+        node.IsAbortRequested |= plan.WritesRequest;
+        if (node.Worker.Runs)
+            return;
+        node.Runtime.NoteStart(isByHand: false);
+        node.Worker.Start();
     }
 
     /// <summary>What a parked run asks for: a reboot if the kernel is stuck, or else an abort.</summary>
@@ -211,19 +215,23 @@ internal sealed class SimAdmin(World world)
             Abort(node);
     }
 
-    /// <summary>pcmk-kpatch resume: the halted rollout continues. A rehearsal that was halted does not.</summary>
+    /// <summary>pcmk-kpatch resume, on a node with quorum.</summary>
     public void Resume()
     {
-        if (world.Cluster.TokenNow is { State: TokenState.Halted } halted && halted != Cib.NoToken)
-            CancelRehearsal();
-        Change(token => token.State == TokenState.Halted ? Token.Free : null);
+        foreach (var partition in world.Cluster.Partitions.Where(p => p.QuorumByCib).ToList())
+        {
+            var plan = OperatorRules.Resume(partition.Cib.Stored.Token, () => false, () => partition.Cib.ParsedRequest);
+            if (plan.Cancels is not null)
+                CancelRehearsal();
+            ChangeToken(partition, plan.Next);
+        }
     }
 
     /// <summary>pcmk-kpatch release, for a holder without power.</summary>
-    public void Release() => Change(token => Released(token, holder => !holder.PoweredOn));
+    public void Release() => Release(holder => !holder.PoweredOn);
 
     /// <summary>The same without checking the power: perhaps only the cluster software was stopped there.</summary>
-    public void ReleaseUnchecked() => Change(token => Released(token, _ => true));
+    public void ReleaseUnchecked() => Release(_ => true);
 
     /// <summary>
     /// What the checks ask for: pcmk-kpatch quarantine --clear, rmmod of a module without effect, and a reboot of a
@@ -293,27 +301,29 @@ internal sealed class SimAdmin(World world)
         }
     }
 
-    private Token? Released(Token token, Func<SimNode, bool> looked)
+    // On the first node that does not refuse it.
+    private void Release(Func<SimNode, bool> mayRelease)
     {
-        if (world.Nodes.Find(n => n.Name == token.Node) is not { } holder || !looked(holder))
-            return null;
-        return world.Nodes.Exists(n =>
-            n.Partition is not null && !ReleaseChecks.Check(token, world.Cluster.ViewOf(n), confirmed: null).Any())
-            ? Token.Released(token, "anna", $"because {holder} is down", world.MomentOn(holder).Wall)
-            : null;
+        foreach (var node in world.Nodes.Where(n => n is { Joined: true, Partition.QuorumByMembership: true }))
+        {
+            var (token, now) = (node.Partition!.Cib.Stored.Token, world.MomentOn(node).Wall);
+            var plan = OperatorRules.Release(token, world.Cluster.ViewOf(node), confirmed: null, "anna", now);
+            if (plan.Refusal is not null || !world.Nodes.Exists(n => n.Name == token!.Node && mayRelease(n)))
+                continue;
+            if (plan.Quarantine is { } suspect)
+                world.Cluster.Publish(node, suspect);
+            ChangeToken(node.Partition, plan.Next);
+            return;
+        }
     }
 
-    private void Change(Func<Token, Token?> to)
+    private void ChangeToken(Partition partition, Token? to)
     {
-        foreach (var partition in world.Cluster.Partitions.Where(p => p.QuorumByCib).ToList())
-        {
-            var token = partition.Cib.ParsedToken;
-            if (to(token) is not { } after)
-                continue;
-            if (token.State != TokenState.Free && token != Cib.NoToken)
-                world.Laws.TokenTakenAway(token);
-            world.Cluster.WriteToken(partition, after.Text);
-        }
+        if (to is null)
+            return;
+        if (partition.Cib.Stored.Token is { State: not TokenState.Free } token)
+            world.Laws.TokenTakenAway(token);
+        world.Cluster.WriteToken(partition, to.Text);
     }
 
     private void SetPermanent(SimNode node, string? value)

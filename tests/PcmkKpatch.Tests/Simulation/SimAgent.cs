@@ -1,48 +1,139 @@
 namespace PcmkKpatch.Tests.Simulation;
 
-/// <summary>Our resource agent on a node, and the operations that Pacemaker runs for it.</summary>
-internal sealed class SimAgent(World world, SimNode node)
+/// <summary>The operations that Pacemaker runs on a node, around the real <see cref="AgentCycle"/>.</summary>
+internal sealed class SimAgent(World world, SimNode node) : IAgentNode
 {
+    private readonly SimPorts _ports = new(world, node) { IsReliable = true };
+
     // Counts starts and stops, so that the monitor of an earlier start ends.
     private int _life;
-    private TimeSpan _selfCheckDue;
+    private TimeSpan _startedAt;
 
     /// <summary>A planted mistake: the agent takes a probe for a monitor.</summary>
     public bool MissesProbes { get; set; }
 
+    /// <summary>Why the last monitor found the resource degraded. Null if it did not.</summary>
+    public string? Degraded { get; private set; }
+
+    /// <summary>The notices that were sent.</summary>
+    public List<Notice> Notices { get; } = [];
+
+    /// <summary>systemd starts no unit.</summary>
+    public bool IsSystemdFailing { get; set; }
+
+    /// <summary>The heartbeat of the worker is late.</summary>
+    public bool IsWorkerStuck { get; set; }
+
+    /// <summary>The last answer of dnf is old.</summary>
+    public bool IsPackageQueryDue { get; set; }
+
+    IHost IAgentNode.Host => _ports;
+
+    DateTimeOffset IAgentNode.Now => world.MomentOn(node).Wall;
+
+    TimeSpan IAgentNode.Uptime => world.MomentOn(node).Uptime;
+
+    bool IAgentNode.IsWorkerRunning => node.Worker.Runs;
+
+    bool IAgentNode.HasJournal => node.Disk is { Journal: not null } or { Damaged: true };
+
+    TimeSpan IAgentNode.TimeSinceStart => world.Now - _startedAt;
+
+    TimeSpan IAgentNode.TimeSinceSelfCheck => world.Now - node.Runtime.SelfCheckedAt ?? TimeSpan.MaxValue;
+
+    private AgentCycle Cycle => field ??= new(this, _ports, _ports, world.Options.Times);
+
     public void Start()
     {
-        _life++;
-        node.Wanted = world.Policy;
-        // The cluster may have been restarted, and lost the attributes. The worker publishes them again.
-        node.Published = null;
-        _selfCheckDue = world.Now;
-        // Once at each start, even if no patch is due, to clean up after an earlier run.
-        node.Worker.Start();
-        KeepMonitoring(_life);
+        Start(isByHand: false);
+        KeepMonitoring(++_life);
     }
+
+    /// <summary>pcs resource debug-start. Pacemaker does not know of it, so no monitor follows.</summary>
+    public void StartByHand() => Start(isByHand: true);
 
     public void Stop()
     {
         _life++;
-        node.Wanted = null;
-        StartWorkerInOurStandby();
+        if (node.Wanted is not null)
+            Survive(Cycle.Stop);
     }
 
     /// <summary>The cluster does this after the node has joined.</summary>
     public void Probe()
     {
-        if (!MissesProbes)
-            node.PatchesBeforeRestart = null;
-        world.Cluster.UpdateQuarantines(node);
-        StartWorkerInOurStandby();
+        if (node.Wanted is null)
+            Cycle.ProbeStopped();
+        else
+            Monitor(isProbe: !MissesProbes);
     }
 
-    // An old CIB, or a partition, restored our standby. It keeps the agent stopped.
-    private void StartWorkerInOurStandby()
+    StoredCib IAgentNode.ReadCib() => node.StoredCib;
+
+    (KernelView Kernel, IReadOnlyList<DueTask> Due) IAgentNode.ReadDue(Policy policy)
     {
-        if (node.CibSeenOnDisk?.StandbyOf(node.Name).IsOurs == true)
-            node.Worker.Start();
+        var kernel = node.Kernel.View();
+        var reboot = DueWork.FindReboot(policy, kernel.Release, node.Disk.Boot.NextKernel, node.RebootText);
+        return (kernel, DueWork.Find(reboot, node.Disk.Choose(policy.Patch, kernel.Release), kernel));
+    }
+
+    IReadOnlyList<Run> IAgentNode.ReadRehearsals() => node.Disk.Rehearsed;
+
+    PatchProbation? IAgentNode.ReadProbation() => node.Disk.Probation;
+
+    bool IAgentNode.IsPackageQueryDue(string release) => IsPackageQueryDue;
+
+    void IAgentNode.ForgetPackageQuery() => IsPackageQueryDue = false;
+
+    bool IAgentNode.IsOffline(string other) => world.Nodes.Find(known => known.Name == other) is { } found
+        && node.Partition?.StateOf(found) is MemberState.Down or MemberState.Unclean;
+
+    IReadOnlyDictionary<string, string> IAgentNode.ReadTrialMessages() => ((ITrials)_ports).ReadMessages();
+
+    string? IAgentNode.FindStuckWorker() => IsWorkerStuck ? "the worker hangs" : null;
+
+    string? IAgentNode.ReadRequiredAction() => node.Runtime.RequiredAction;
+
+    void IAgentNode.ClearRequiredAction() => node.Runtime.RequiredAction = null;
+
+    void IAgentNode.StartWorker(bool isByHand)
+    {
+        node.Runtime.NoteStart(isByHand);
+        RequireSystemd();
+        node.Worker.Start();
+    }
+
+    void IAgentNode.NoteDebugStart() => node.Runtime.NoteStart(isByHand: true);
+
+    bool IAgentNode.NoteStop()
+    {
+        node.Wanted = null;
+        if (node.Worker.Runs)
+            node.Runtime.NoteStart(isByHand: false);
+        return node.Worker.Runs;
+    }
+
+    void IAgentNode.StartSelfCheck()
+    {
+        node.Runtime.SelfCheckedAt = world.Now;
+        RequireSystemd();
+        node.After(Timing.Tick, node.Worker.CheckNode);
+    }
+
+    void IAgentNode.Announce(Notice notice, Policy policy)
+    {
+        if (!node.Runtime.Sent.WasSent(notice))
+            Notices.Add(notice);
+        node.Runtime.Sent.Add(notice);
+    }
+
+    void IAgentNode.Warn(string warning) => world.Trace.Note(world.Now, node.Name, "the agent warns:", warning);
+
+    private void Start(bool isByHand)
+    {
+        (node.Wanted, _startedAt) = (world.Policy, world.Now);
+        ((IPublisher)_ports).NoteRestart();
+        Cycle.Start(isByHand);
     }
 
     private void KeepMonitoring(int life)
@@ -51,42 +142,28 @@ internal sealed class SimAgent(World world, SimNode node)
             return;
         // Pacemaker monitors nothing while it is stopped here, or in maintenance mode.
         if (node.Partition?.Cib.InMaintenance(node.Name) == false)
-            Monitor();
+            Monitor(isProbe: false);
         node.After(Timing.Monitor, () => KeepMonitoring(life));
     }
 
-    private void Monitor()
+    private void Monitor(bool isProbe) => Degraded = Cycle.Monitor(node.Wanted = world.Policy, isProbe);
+
+    private void RequireSystemd()
     {
-        node.Wanted = world.Policy;
-        PublishUnlessWorking();
-        var isInterrupted = node.Disk is { Journal: not null } or { Damaged: true } or { Probation.EndsAt: null };
-        if (node.IsAnythingDue() || isInterrupted || IsTokenLeftBehind() || IsRehearsalRequested()
-            || node.Disk.Probation?.EndsAt <= world.MomentOn(node).Uptime || IsAskedForTrial())
-            node.Worker.Start();
-        if (_selfCheckDue <= world.Now)
+        if (IsSystemdFailing)
+            throw new ToolFailedException("systemctl", 1, "simulated: systemd does not answer");
+    }
+
+    // A stop always succeeds.
+    private void Survive(Action stop)
+    {
+        try
         {
-            _selfCheckDue = world.Now + Timing.SelfCheck;
-            node.After(Timing.Tick, node.Worker.CheckNode);
+            stop();
+        }
+        catch (ToolFailedException e)
+        {
+            world.Trace.Note(world.Now, node.Name, "the agent warns:", e.Message);
         }
     }
-
-    private void PublishUnlessWorking()
-    {
-        if (node.Worker.Runs)
-            return;
-        world.Cluster.UpdateQuarantines(node);
-        world.Cluster.PublishIfIdle(node, (node.IsAnythingDue() ? NodeState.Due : NodeState.Idle).ToString());
-    }
-
-    private bool IsTokenLeftBehind() => node.CibSeenOnDisk?.ParsedToken.IsHeldOn(node.Name) == true;
-
-    private bool IsAskedForTrial() =>
-        node.CibSeenOnDisk?.ParsedToken is { State: TokenState.Held } token
-        && TrialWatch.MayBeAsked(world.Policy, node.Kernel.View())
-        && node.Partition!.Members.ToDictionary(member => member.Name, member => member.TrialMessage) is var messages
-        && TrialQuestion.Find(node.Name, token, messages) is not null;
-
-    private bool IsRehearsalRequested() =>
-        node.CibSeenOnDisk?.ParsedRequest is { } request
-        && RehearsalNotes.IsWanted(request, node.Name, node.Disk.Rehearsed, world.MomentOn(node).Wall);
 }

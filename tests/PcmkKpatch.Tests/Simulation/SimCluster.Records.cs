@@ -3,41 +3,41 @@ namespace PcmkKpatch.Tests.Simulation;
 /// <summary>The records of the program in the CIB: quarantines, and the last runs of each node.</summary>
 internal sealed partial class SimCluster
 {
-    /// <summary>
-    /// The node publishes which patches crashed it, and forgets those that an administrator has cleared.
-    /// </summary>
-    public void UpdateQuarantines(SimNode node)
-    {
-        if (node.Partition is null || FindWhyNoWrite(node) is not null)
-            return;
-        foreach (var build in node.Disk.Quarantined.ToList())
-        {
-            var key = $"{node} {build}";
-            var text = (node.CibBeforeJoin ?? node.Partition.Cib).Configuration.Quarantines.GetValueOrDefault(key);
-            if (text is null)
-            {
-                Publish(node, new Quarantine(node.Name, node.BootId, build, build, _world.MomentOn(node).Wall));
-            }
-            else if (text == Quarantine.Cleared)
-            {
-                BeginWrite(node, "cibadmin");
-                node.Disk.Quarantined.Remove(build);
-                WriteOn(node, cib => cib.SetQuarantine(key, null));
-            }
-        }
-    }
+    public static string KeyOf(Quarantine crash) => $"{crash.Node} {crash.Build} {crash.Boot}";
 
-    /// <summary>The last runs of the node, as the other nodes read them.</summary>
-    public void PublishHistory(SimNode node, Run ended)
+    /// <summary>The last runs of the node become a part of the change that releases its token.</summary>
+    public void AddHistory(SimNode node, Run ended)
     {
         var runs = node.Disk.History.Where(run => run.Id != ended.Id).Prepend(ended);
-        CibOf(node).AddToLastChange(NodeHistory.Parse(NodeHistory.Text(node.Name, runs))!);
+        CibOf(node).AddToLastChange(new StoredHistory(NodeHistory.Text(node.Name, runs)));
+    }
+
+    /// <summary>The node writes its last runs, unless they are there.</summary>
+    public void PublishHistory(SimNode node)
+    {
+        var text = NodeHistory.Text(node.Name, node.Disk.History);
+        if (CibOf(node).Configuration.Histories.GetValueOrDefault(node.Name)?.Text == text)
+            return;
+        BeginWrite(node, "cibadmin");
+        WriteOn(node, cib => cib.SetHistory(new StoredHistory(text)));
+        BumpCibVersion(node);
+    }
+
+    /// <summary>The node forgets a crash of its own.</summary>
+    public void Clear(SimNode node, Quarantine crash)
+    {
+        BeginWrite(node, "cibadmin");
+        if (node.Disk.Probation is { } left && left.Boot != node.BootId && left.BuildId == crash.Build)
+            node.Disk.Probation = null;
+        node.Disk.Quarantined.Remove(crash.Build);
+        node.Runtime.SelfCheckedAt = null;
+        WriteOn(node, cib => cib.SetQuarantine(KeyOf(crash), null));
     }
 
     /// <summary>The program on this node writes a quarantine, unless it is there.</summary>
     public void Publish(SimNode node, Quarantine quarantine)
     {
-        var key = $"{quarantine.Node} {quarantine.Build}";
+        var key = KeyOf(quarantine);
         var partition = BeginWrite(node, "cibadmin");
         if (!(node.CibBeforeJoin ?? partition.Cib).Configuration.Quarantines.ContainsKey(key))
             WriteOn(node, cib => cib.SetQuarantine(key, quarantine.Text));
@@ -47,6 +47,7 @@ internal sealed partial class SimCluster
     public void ClearQuarantines(SimNode node)
     {
         node.Disk.Quarantined.Clear();
+        node.Runtime.SelfCheckedAt = null;
         foreach (var partition in Partitions.ToList())
         {
             var keys = partition.Cib.Configuration.Quarantines.Keys;

@@ -187,38 +187,28 @@ internal sealed partial class SimCluster
             Changed(partition);
     }
 
-    /// <summary>During its run, the node publishes what it is doing, if that changed.</summary>
+    public static bool HasJoined(SimNode node) => PartitionOf(node, "cibadmin") is not null && node.Joined;
+
+    /// <summary>The node publishes what it is doing.</summary>
     public void PublishState(SimNode node, string state)
     {
-        if (node.Partition is null || node.CibBeforeJoin is not null || node.StateAttribute == state)
-            return;
+        BeginAttributeWrite(node);
         _world.Laws.StatePublished(node, state);
         node.StateAttribute = state;
         node.Published = null;
         AttributesChanged(node);
     }
 
-    /// <summary>The node publishes what it is doing and everything else, if that changed.</summary>
-    /// <returns>False if the cluster is busy, so that nothing was published.</returns>
-    public bool PublishIfIdle(SimNode node, string state)
+    /// <summary>The node publishes what it is doing and everything else.</summary>
+    public void PublishAll(SimNode node, (string State, string? Rehearsed) values, string patches)
     {
-        var patches = node.Kernel.View().InForce;
-        var outcome = RehearsalOutcome.TextToPublish(node.Disk.Rehearsed, node.Partition?.Cib.ParsedRequest);
-        var expected = (state, outcome is { Length: > 0 } ? outcome : null);
-        if (node.Partition is null || (node.Published == expected && node.PatchAttribute == patches))
-            return true;
-        if (!IsDcIdle(node.Partition))
-            return false;
-        var now = _world.MomentOn(node).Wall;
-        node.Disk.FirstSeen = node.Disk.FirstSeen.With(FirstSeen.Kernel, node.Kernel.Running, now)
-            .With(FirstSeen.Patch, patches, now);
-        node.Published = expected;
-        (node.StateAttribute, node.RehearsedAttribute) = expected;
+        BeginAttributeWrite(node);
+        node.Published = values;
+        (node.StateAttribute, node.RehearsedAttribute) = values;
         // The agent writes nothing that it remembers to have published.
         if (patches != node.PatchesBeforeRestart)
             node.PatchAttribute = patches;
         AttributesChanged(node);
-        return true;
     }
 
     /// <summary>The controller of a node died, so the DC deletes the node's attributes from the CIB.</summary>
@@ -258,7 +248,14 @@ internal sealed partial class SimCluster
         Write(partition, cib => cib.SetPermanent(node.Name, value));
     }
 
-    // As CibWriter does it.
+    // attrd asks nobody whether it may write.
+    private void BeginAttributeWrite(SimNode node)
+    {
+        PartitionOf(node, "attrd_updater");
+        _world.Laws.WritesAttribute(node);
+    }
+
+    // The adapter reads the membership, and the real Membership decides.
     private Partition BeginWrite(SimNode node, string tool)
     {
         var partition = PartitionOf(node, tool);

@@ -109,14 +109,13 @@ internal sealed class SimNode
 
     public TrialNotes? TrialNotes { get; set; }
 
+    public SimRuntime Runtime { get; private set; } = new();
+
     /// <summary>An administrator typed "pcmk-kpatch abort". This survives a reboot.</summary>
     public bool IsAbortRequested { get; set; }
 
     /// <summary>Who types that. Null if the program does not know it.</summary>
     public string? Aborter { get; set; } = "anna";
-
-    /// <summary>An administrator started the agent with debug-start, and that is not over yet.</summary>
-    public bool IsDebugStart { get; set; }
 
     // The place in the cluster. SimCluster changes it.
 
@@ -132,6 +131,9 @@ internal sealed class SimNode
     /// <summary>A planted mistake: the program writes to the CIB without asking whether the node has joined.</summary>
     public bool WritesBeforeJoin { get; set; }
 
+    /// <summary>The same for the attribute that the worker publishes in its run.</summary>
+    public bool PublishesBeforeJoin { get; set; }
+
     /// <summary>It saw every node since it booted: wait_for_all, which two_node implies.</summary>
     public bool SawAll { get; set; }
 
@@ -143,6 +145,8 @@ internal sealed class SimNode
 
     /// <summary>What the agent and a waiting worker read from the node's own disk.</summary>
     public Cib? CibSeenOnDisk => CibBeforeJoin ?? Partition?.Cib ?? CibOnDisk;
+
+    public StoredCib StoredCib => CibSeenOnDisk?.Stored ?? new(null, null, []);
 
     /// <summary>What follows when the cluster software has stopped here. Null if it is not being stopped.</summary>
     public Action? AfterStop { get; set; }
@@ -163,6 +167,9 @@ internal sealed class SimNode
 
     /// <summary>The private attribute with its question or answer in a trial under load.</summary>
     public string TrialMessage { get; set; } = "";
+
+    /// <summary>The private attribute with the progress of its run.</summary>
+    public string Progress { get; set; } = "";
 
     /// <summary>The node attribute with the patches in force.</summary>
     public string? PatchAttribute { get; set; }
@@ -200,6 +207,7 @@ internal sealed class SimNode
         Worker.Die();
         Wanted = null;
         TrialNotes = null;
+        Runtime = new();
         Published = null;
         _world.Cluster.Membership.Lost(this);
     }

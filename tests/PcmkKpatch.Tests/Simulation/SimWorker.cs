@@ -2,14 +2,13 @@ using PcmkKpatch.Tests.Simulation.Laws;
 
 namespace PcmkKpatch.Tests.Simulation;
 
-/// <summary>
-/// The worker's process on a node: the program's loop around the real RolloutWorker, and systemd around that.
-/// </summary>
-internal sealed class SimWorker(World world, SimNode node)
+/// <summary>The process of the real <see cref="WorkerCycle"/> on a node, and systemd around it.</summary>
+internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INotifier, IWorkerLog
 {
-    private readonly Dictionary<Event, string> _announced = [];
-    private RolloutWorker? _machine;
+    private WorkerCycle? _cycle;
     private int _stepsWithoutWait;
+    private bool _isShuttingDown;
+    private string? _job;
 
     /// <summary>Counts the starts of the process, so that nothing of an earlier one continues.</summary>
     public int Life { get; private set; }
@@ -18,25 +17,40 @@ internal sealed class SimWorker(World world, SimNode node)
 
     public bool InTick { get; private set; }
 
+    /// <summary>The package was upgraded since this process started.</summary>
+    public bool IsReplaced { get; set; }
+
+    /// <summary>Why systemd does not start the notify program. Null if it does.</summary>
+    public NotifyFailure? NotifyFailure { get; set; }
+
     public string LastMessage { get; private set; } = "";
 
     /// <summary>Everything that it has reported.</summary>
     public HashSet<string> Messages { get; } = [];
 
-    /// <summary>
-    /// The notices that were sent. As in the program, a lasting one is only sent again if its reason changed, or if the
-    /// problem was over.
-    /// </summary>
+    /// <summary>The notices that were sent.</summary>
     public List<Notice> Notices { get; } = [];
 
     /// <summary>What this process has quarantined, and not reported yet.</summary>
     public List<PatchProbation> NewlyQuarantined { get; } = [];
 
+    /// <summary>The ports of its runs.</summary>
+    public NodePorts Ports => field ??= world.Options.WrapPorts(SimPorts.Of(world, node), node);
+
+    public Moment Now => world.MomentOn(node);
+
+    string IWorkerProcess.NameOfNode => node.Name;
+
+    long IWorkerProcess.LastStart => node.Runtime.Starts;
+
+    NoticeLog INotifier.Sent => node.Runtime.Sent;
+
     public void Start()
     {
         if (Runs || !node.PoweredOn)
             return;
-        Runs = true;
+        (Runs, IsReplaced, _cycle) = (true, false, null);
+        NewlyQuarantined.Clear();
         Life++;
         Wake(Life, Timing.Tick);
     }
@@ -60,31 +74,41 @@ internal sealed class SimWorker(World world, SimNode node)
     /// <summary>systemd stops it, because the node is shut down. If a call hangs, it is killed.</summary>
     public void ShutDown()
     {
+        _isShuttingDown = true;
+        Terminate("stop");
+        _isShuttingDown = false;
+    }
+
+    /// <summary>It gets SIGTERM between two steps.</summary>
+    /// <param name="job">What systemd is doing to its unit. Null for a plain kill.</param>
+    public void Terminate(string? job)
+    {
         if (!Runs || InTick)
             return;
-        _machine ??= Machine();
+        _job = job;
+        var cycle = _cycle ?? NewCycle();
         try
         {
-            _machine.NoteShutdown();
+            cycle.Stop();
+            End(isRestarted: cycle.NeedsRestart && job is null);
         }
-        catch (Exception e) when (e is ToolFailedException or WorkerKilledException or NodePoweredOffException)
+        catch (Exception e) when (e is WorkerKilledException or NodePoweredOffException)
         {
-            // Then the next boot takes it for a crash.
+            End(isRestarted: job is null);
         }
     }
 
     /// <summary>"pcmk-kpatch self-check", in a process of its own.</summary>
     public void CheckNode()
     {
-        _machine ??= Machine();
         try
         {
             var began = world.Now;
             var hasQuarantines = node.Disk.Boot.HasQuarantined
                 || node.Partition?.Cib.Configuration.Quarantines.IsEmpty == false;
             // During a slow call, the worker may have persisted the patch.
-            var probation = Probation.Of(Ports, () => world.MomentOn(node));
-            if (hasQuarantines && probation.ApplyQuarantines(Ports.Holds) is null && world.Now == began)
+            if (hasQuarantines && Probation.Of(Ports, () => Now).ApplyQuarantines(Ports.Holds) is null
+                && world.Now == began)
                 world.Laws.SelfChecked(node);
             var kernel = node.Kernel.View();
             if (node.Wanted is { Persist: Persist.Auto } policy
@@ -104,6 +128,61 @@ internal sealed class SimWorker(World world, SimNode node)
         Life++;
     }
 
+    StepResult IWorkerProcess.Tick()
+    {
+        world.Laws.TickBegins(node);
+        var step = new RolloutWorker(Ports, () => Now).Tick();
+        LastMessage = step.Message;
+        Messages.Add(step.Message);
+        return step;
+    }
+
+    void IWorkerProcess.NoteShutdown() => new RolloutWorker(Ports, () => Now).NoteShutdown();
+
+    StoredCib IWorkerProcess.ReadCib() => node.StoredCib;
+
+    void IWorkerProcess.EndDebugStart() => node.Runtime.NoteStart(isByHand: false);
+
+    // At boot, systemd has the start of the cluster in its queue.
+    bool IWorkerProcess.MayClusterRun() => node.Partition is not null || Now.Uptime <= Timing.ClusterStart;
+
+    bool IWorkerProcess.IsShuttingDown() => _isShuttingDown;
+
+    string? IWorkerProcess.ReadJob() => _job;
+
+    NotifyFailure? INotifier.Send(Notice notice)
+    {
+        if (NotifyFailure is null)
+            Notices.Add(notice);
+        return NotifyFailure;
+    }
+
+    void INotifier.RequireAction(string why) => node.Runtime.RequiredAction = why;
+
+    void INotifier.ClearRequiredAction() => node.Runtime.RequiredAction = null;
+
+    void IWorkerLog.Step(StepResult step, Notice? notice) => Log("says:", step.Message);
+
+    void IWorkerLog.Announce(Notice notice) => Log("announces:", notice.Why);
+
+    void IWorkerLog.Found(string evidence) => Log("found:", evidence);
+
+    void IWorkerLog.CannotContinue(string why, TimeSpan pause) => Log("tool failed:", LastMessage = why);
+
+    void IWorkerLog.NotPublished(string why) => Log("not published:", why);
+
+    void IWorkerLog.NotNotified(Notice notice, string why) => Log("not notified:", why);
+
+    void IWorkerLog.Replaced() => Log("ends:", "the program was upgraded");
+
+    private void Log(string what, string detail) => world.Trace.Note(world.Now, node.Name, what, detail);
+
+    private WorkerCycle NewCycle()
+    {
+        var own = new SimPorts(world, node) { IsReliable = !world.Options.PublishingMayFail };
+        return new WorkerCycle(own.All, new WorkerPorts(this, own, own, this, this), world.Options.Times);
+    }
+
     private void Wake(int life, TimeSpan delay) => world.After(delay, () =>
     {
         if (life != Life || !Runs)
@@ -112,46 +191,29 @@ internal sealed class SimWorker(World world, SimNode node)
         if (InTick)
             Wake(life, Timing.Tick);
         else
-            Tick(life);
+            Advance(life);
     });
 
-    private void Tick(int life)
+    private void Advance(int life)
     {
-        _machine ??= Machine();
         InTick = true;
-        world.Laws.TickBegins(node);
         try
         {
-            ReportPatchNotRestored();
-            var next = _machine.Tick();
-            _stepsWithoutWait = next.After == TimeSpan.Zero ? _stepsWithoutWait + 1 : 0;
+            if (_cycle is null)
+                (_cycle = NewCycle()).Begin();
+            var wait = _cycle.Advance();
+            _stepsWithoutWait = wait == TimeSpan.Zero ? _stepsWithoutWait + 1 : 0;
             Ending.RequireNoBusyLoop(world, node, _stepsWithoutWait);
-            node.IsDebugStart &= !next.EndsDebugStart;
-            LastMessage = next.Message;
-            Messages.Add(next.Message);
-            Notify(next);
-            var isPublished = Publish(next);
-            if (next.After is { } after)
-                Wait(life, world.Now + TimeUntilNextTick(after), node.CibSeenOnDisk?.ParsedToken);
-            else if (isPublished)
-                End(life, next);
+            if (wait is { } time)
+                Wait(life, world.Now + TimeUntilNextTick(time));
             else
-                PublishLater(life, next, world.Now + Timing.LongestWaitToPublish);
-        }
-        catch (ToolFailedException e)
-        {
-            LastMessage = e.Message;
-            world.Trace.Note(world.Now, node.Name, "tool failed:", e.Message);
-            if (node.Disk.Journal is null or { Phase: Phase.Acquire } && node.Wanted is not null)
-                world.Cluster.PublishIfIdle(node, NodeState.OfFailure(e, isReported: false).ToString());
-            Wake(life, Timing.AfterToolFailed);
+                End(_cycle.NeedsRestart);
         }
         catch (WorkerKilledException)
         {
             world.Trace.Note(world.Now, node.Name, "worker killed");
             world.Laws.WorkerKilled(node);
-            Die();
-            node.After(Timing.WorkerRestart, Start);
+            End(isRestarted: true);
         }
         catch (NodePoweredOffException)
         {
@@ -163,22 +225,13 @@ internal sealed class SimWorker(World world, SimNode node)
         }
     }
 
-    private void End(int life, StepResult last)
+    private void End(bool isRestarted)
     {
-        if (last.IsTrialExpected)
-            Wake(life, Timing.Tick);
-        else
-            Runs = false;
-    }
-
-    private void ReportPatchNotRestored()
-    {
-        var keeper = new PatchKeeper(Ports);
-        if (node.Disk.Fallback?.Problem is not null && keeper.FindFailure(() => node.Name) is { } failure)
-        {
-            Notices.Add(failure);
-            keeper.ForgetFailure();
-        }
+        Runs = false;
+        if (!isRestarted)
+            return;
+        Die();
+        node.After(Timing.WorkerRestart, Start);
     }
 
     // Port calls take no time here. Real tools do, so a real worker cannot poll as often as it asks for.
@@ -188,64 +241,22 @@ internal sealed class SimWorker(World world, SimNode node)
         return wait > least ? wait : least;
     }
 
-    // As WorkerReporter does it.
-    private void Notify(StepResult step)
+    private void Wait(int life, TimeSpan until)
     {
-        foreach (var notice in StepNotices.Find(step))
-        {
-            if (notice.Event.Lasts && _announced.GetValueOrDefault(notice.Event) == notice.Why)
-                continue;
-            Notices.Add(notice);
-            _announced[notice.Event] = notice.Why;
-        }
-
-        if (step.IsProblemOver)
-            _announced.Remove(Event.ActionRequired);
-    }
-
-    // It ends early if the token changes.
-    private void Wait(int life, TimeSpan until, Token? token)
-    {
-        var left = until - world.Now;
-        if (left <= Timing.Look)
+        var (left, poll) = (until - world.Now, world.Options.Times.NewsPoll);
+        if (left <= poll)
             Wake(life, left);
         else
-            world.After(Timing.Look, () => WaitLonger(life, until, token));
+            world.After(poll, () => WaitLonger(life, until));
     }
 
-    private void WaitLonger(int life, TimeSpan until, Token? token)
-    {
-        if (life == Life && node.CibSeenOnDisk?.ParsedToken != token)
-            Wake(life, TimeSpan.Zero);
-        else if (life == Life && Runs)
-            Wait(life, until, token);
-    }
-
-    private void PublishLater(int life, StepResult step, TimeSpan until) => world.After(Timing.PauseToPublish, () =>
+    private void WaitLonger(int life, TimeSpan until)
     {
         if (life != Life || !Runs)
             return;
-        if (Publish(step) || world.Now > until)
-            End(life, step);
+        if (_cycle!.HasNews())
+            Wake(life, TimeSpan.Zero);
         else
-            PublishLater(life, step, until);
-    });
-
-    // As WorkerLoop does it.
-    private bool Publish(StepResult step)
-    {
-        var isInRun = step.Run is { Phase: not Phase.Acquire };
-        if (!isInRun || step.After is null)
-            world.Cluster.UpdateQuarantines(node);
-        if (step.State?.ToAttribute() is not { } state || (!isInRun && node.Wanted is null))
-            return true;
-        var isPublished = !step.MayPublishAll || world.Cluster.PublishIfIdle(node, state);
-        if (isInRun)
-            world.Cluster.PublishState(node, state);
-        return isPublished;
+            Wait(life, until);
     }
-
-    private RolloutWorker Machine() => new(Ports, () => world.MomentOn(node));
-
-    public NodePorts Ports => field ??= world.Options.WrapPorts(SimPorts.Of(world, node), node);
 }

@@ -34,24 +34,16 @@ internal static class Timing
     public static readonly TimeSpan ErrorLate = TimeSpan.FromSeconds(12);
     public static readonly TimeSpan Monitor = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often a node checks itself.</summary>
-    public static readonly TimeSpan SelfCheck = TimeSpan.FromMinutes(1);
-
     /// <summary>systemd restarts a killed worker.</summary>
     public static readonly TimeSpan WorkerRestart = TimeSpan.FromSeconds(1);
 
-    /// <summary>How often a waiting worker looks whether the token has changed.</summary>
-    public static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>The worker tries again after a tool failed.</summary>
-    public static readonly TimeSpan AfterToolFailed = TimeSpan.FromSeconds(1);
-
-    /// <summary>
-    /// A worker with nothing left to do waits at most this long until the cluster is idle and it can publish that.
-    /// </summary>
-    public static readonly TimeSpan LongestWaitToPublish = TimeSpan.FromMinutes(1);
-
-    public static readonly TimeSpan PauseToPublish = TimeSpan.FromSeconds(1);
+    /// <summary>The product's own times, with the long ones shortened.</summary>
+    public static readonly WorkerTimes Worker = new()
+    {
+        LongestPause = TimeSpan.FromSeconds(1),
+        SelfCheckInterval = TimeSpan.FromMinutes(1),
+        TimeToReturn = TimeSpan.Zero,
+    };
 
     /// <summary>The least time between two ticks of a worker, so that others can act in between.</summary>
     public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);

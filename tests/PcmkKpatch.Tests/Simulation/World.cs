@@ -22,7 +22,12 @@ internal sealed record WorldOptions
 
     public Policy Policy { get; init; } = Timing.Policy;
 
+    public WorkerTimes Times { get; init; } = Timing.Worker;
+
     public IFaults Faults { get; init; } = new NoFaults();
+
+    /// <summary>The faults also hit the worker between its steps, when it tells the other nodes of them.</summary>
+    public bool PublishingMayFail { get; init; }
 
     /// <summary>How many of the last events are shown if a law is violated.</summary>
     public int TraceKept { get; init; } = 200;
@@ -32,7 +37,7 @@ internal sealed record WorldOptions
 }
 
 /// <summary>
-/// A cluster of simulated nodes, each running the real <see cref="RolloutWorker"/>. Time is a queue of events, and
+/// A cluster of simulated nodes, each running the real agent and worker of Core. Time is a queue of events, and
 /// jumps from one to the next. There is no clock, no thread and no other input, so the same options always give the
 /// same world.
 /// </summary>

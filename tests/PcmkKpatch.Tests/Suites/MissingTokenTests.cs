@@ -87,7 +87,7 @@ public sealed class MissingTokenTests
     public void a_run_started_by_hand_needs_no_token_and_leaves_none(bool isWorkerKilled)
     {
         var story = WithoutToken();
-        story.B.IsDebugStart = true;
+        story.B.Agent.StartByHand();
         if (isWorkerKilled)
             story.When(call => call.Node == story.B && call.Port == "Token.Swap", (_, _) => Fault.CrashAfter);
 
@@ -110,14 +110,16 @@ public sealed class MissingTokenTests
         LoadOutcome load, bool isLoadedThen)
     {
         var story = WithoutToken();
-        (story.B.IsDebugStart, story.B.NextLoad) = (true, load);
+        story.B.NextLoad = load;
+        story.B.Agent.StartByHand();
         story.Until(() => story.B.Disk.Last is not null, "it fails");
         story.World.Run(TimeSpan.FromMinutes(10));
 
         Assert.That(story.A.Partition!.Cib.Token, Is.Null);
         Assert.That(story.World.Laws.Marks["load"], Is.EqualTo(1), "no node tries it by itself");
 
-        (story.B.IsDebugStart, story.B.NextLoad) = (true, LoadOutcome.Accept);
+        story.B.NextLoad = LoadOutcome.Accept;
+        story.B.Agent.StartByHand();
         story.World.Run(TimeSpan.FromMinutes(5));
 
         Assert.That(story.B.PatchIsDue(), Is.EqualTo(!isLoadedThen));
@@ -129,11 +131,11 @@ public sealed class MissingTokenTests
         var policy = Timing.Policy with { HealthCheck = "/usr/local/sbin/check", RetryDelay = TimeSpan.FromHours(1) };
         var story = WithoutToken(new WorldOptions { Policy = policy });
         story.B.HealthCheckFailure = "replication is behind";
-        story.B.IsDebugStart = true;
+        story.B.Agent.StartByHand();
         story.Until(() => story.B.Disk.Last?.Verdict == Verdict.Refused, "it is refused");
 
         story.B.HealthCheckFailure = null;
-        story.B.IsDebugStart = true;
+        story.B.Agent.StartByHand();
 
         story.Until(() => !story.B.PatchIsDue(), "the next run begins at once");
     }
@@ -148,9 +150,9 @@ public sealed class MissingTokenTests
         var story = WithoutToken(new WorldOptions { Policy = policy });
         if (isHeld)
             story.World.Admin.Hold(null);
-        story.B.IsDebugStart = true;
+        story.B.Agent.StartByHand();
 
-        story.Until(() => !story.B.IsDebugStart, "debug-start is over");
+        story.Until(() => !story.B.Runtime.IsDebugStart, "debug-start is over");
 
         Assert.That(story.B.Worker.Messages, Has.Some.Contain(why));
         Assert.That(story.B.Worker.Notices, Is.Empty);
@@ -163,7 +165,7 @@ public sealed class MissingTokenTests
         string? token, string? after)
     {
         var story = WithoutToken();
-        story.OnlyPatch(story.B).B.IsDebugStart = true;
+        story.OnlyPatch(story.B).B.Agent.StartByHand();
         story.AtPhase(story.B, Phase.Load, world => world.Admin.EditToken(token));
 
         story.UntilEnded();

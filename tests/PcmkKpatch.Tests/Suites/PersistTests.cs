@@ -176,13 +176,13 @@ public sealed class PersistTests
         // Nobody knows what a node refuses that is down.
         story.B.StaysDown = true;
         story.B.PowerOff("power cut");
-        story.World.Run(3 * Timing.SelfCheck);
+        story.World.Run(3 * Timing.Worker.SelfCheckInterval);
         Assert.That(story.A.Disk.Boot.Modules, Is.Empty);
 
         story.B.StaysDown = false;
         story.B.Boot();
         story.Until(() => story.B.Joined, "it comes back");
-        story.World.Run(3 * Timing.SelfCheck);
+        story.World.Run(3 * Timing.Worker.SelfCheckInterval);
         Assert.That(story.A.Disk.Boot.Modules, Is.Empty);
 
         story.B.NextLoad = LoadOutcome.Accept;

@@ -105,6 +105,7 @@ public sealed class RolloutNoticeTests
                     Event.RunStarted,
                     Event.NodeDrained,
                     Event.NodeCrashed,
+                    Event.PatchQuarantined,
                     Event.RolloutHalted,
                     Event.ActionRequired,
                 }));

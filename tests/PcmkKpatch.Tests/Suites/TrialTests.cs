@@ -223,7 +223,8 @@ public sealed partial class TrialTests
             story.World.Admin.Rehearse(story.B);
         else
             story.World.Admin.ClearHold(story.B);
-        story.B.IsDebugStart = kind == "hand";
+        if (kind == "hand")
+            story.B.Agent.StartByHand();
 
         story.Until(() => story.B.Disk.Last is not null || story.B.Disk.Rehearsed.Count > 0, "its run ends");
 

@@ -100,6 +100,10 @@ internal abstract class Law(World world)
     {
     }
 
+    public virtual void WritesAttribute(SimNode node)
+    {
+    }
+
     /// <summary>The program reads the standby of its node.</summary>
     public virtual void ReadingStandby(SimNode node)
     {

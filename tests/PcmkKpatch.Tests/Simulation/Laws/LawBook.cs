@@ -71,6 +71,8 @@ internal sealed class LawBook(World world)
 
     public void WritesToCib(SimNode node) => Each(law => law.WritesToCib(node));
 
+    public void WritesAttribute(SimNode node) => Each(law => law.WritesAttribute(node));
+
     public void ReadingStandby(SimNode node) => Each(law => law.ReadingStandby(node));
 
     public void StandbyAsked(SimNode node, bool set) => Each(law => law.StandbyAsked(node, set));

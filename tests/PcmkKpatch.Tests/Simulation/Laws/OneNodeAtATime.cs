@@ -14,7 +14,8 @@ internal sealed class OneNodeAtATime(World world) : Law(world)
     {
         var run = node.Disk.Journal?.Id;
         // Law 11. Without a token, only a rehearsal or a run that was started by hand may take it.
-        var mayTake = from.State == TokenState.Free || (from == Cib.NoToken && (to.IsRehearsal || node.IsDebugStart));
+        var needsNoToken = to.IsRehearsal || node.Runtime.IsDebugStart;
+        var mayTake = from.State == TokenState.Free || (from == Cib.NoToken && needsNoToken);
         var takes = mayTake && to.State == TokenState.Held && to.IsHeldBy(node.Name, run ?? "");
         var leaves =
             from.IsHeldOn(node.Name)

@@ -8,9 +8,15 @@ internal sealed class OnlyMembersWrite(World world) : Law(world)
 {
     public override void WritesToCib(SimNode node)
     {
-        if (!node.Joined)
-            Violated($"{node} writes to the CIB before it has joined");
+        WritesAttribute(node);
         if (!node.Partition!.QuorumByMembership)
             Violated($"{node} writes to the CIB without quorum");
+    }
+
+    // An attribute does not raise the epoch, so it needs no quorum.
+    public override void WritesAttribute(SimNode node)
+    {
+        if (!node.Joined)
+            Violated($"{node} writes to the CIB before it has joined");
     }
 }
