@@ -20,6 +20,9 @@ internal static class NodeIncidents
         new("package upgraded", (_, call, _) => call.Node.Disk.UpgradePackage(SimDisk.Patch(2))),
         new("patch file removed", PatchRemoved),
         new("disk fills up", DiskFills),
+        new("program upgraded", (_, call, _) => call.Node.Worker.IsReplaced = true),
+        new("worker terminated", (world, call, _) =>
+            world.After(TimeSpan.Zero, () => call.Node.Worker.Terminate(job: null))),
     ];
 
     /// <summary>Only possible with a shared file system.</summary>
@@ -52,6 +55,7 @@ internal static class NodeIncidents
         string[] tools =
         [
             "Cluster.", "Attributes.", "Token.", "Forecast.", "Health.", "Packages.", "Probation.", "Journal.Write",
+            "Publisher.", "Quarantines.",
         ];
         call.Node.FailingTool = (tools[random.Next(tools.Length)], world.Now + random.Seconds(5, 150));
     }

@@ -128,6 +128,12 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
         Life++;
     }
 
+    public WorkerCycle NewCycle()
+    {
+        var own = new SimPorts(world, node) { IsReliable = !world.Options.PublishingMayFail };
+        return new WorkerCycle(own.All, new WorkerPorts(this, own, own, this, this), world.Options.Times);
+    }
+
     StepResult IWorkerProcess.Tick()
     {
         world.Laws.TickBegins(node);
@@ -176,12 +182,6 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
     void IWorkerLog.Replaced() => Log("ends:", "the program was upgraded");
 
     private void Log(string what, string detail) => world.Trace.Note(world.Now, node.Name, what, detail);
-
-    private WorkerCycle NewCycle()
-    {
-        var own = new SimPorts(world, node) { IsReliable = !world.Options.PublishingMayFail };
-        return new WorkerCycle(own.All, new WorkerPorts(this, own, own, this, this), world.Options.Times);
-    }
 
     private void Wake(int life, TimeSpan delay) => world.After(delay, () =>
     {

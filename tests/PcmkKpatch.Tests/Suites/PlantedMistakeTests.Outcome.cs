@@ -26,6 +26,16 @@ public sealed partial class PlantedMistakeTests
         },
         nodes: 2);
 
+    [Test]
+    public void publishing_the_phase_of_a_run_before_the_node_has_joined() => Caught(
+        nameof(OnlyMembersWrite),
+        (_, ports, node) =>
+        {
+            node.PublishesBeforeJoin = true;
+            return ports;
+        },
+        story => story.OnlyPatch(story.A).A.NextLoad = LoadOutcome.PanicInLoad);
+
     // Afterwards, the first node has nothing to carry. So only its soak protects the second one.
     [Test]
     public void dropping_the_rest_of_the_soak_after_an_early_return() => Caught(

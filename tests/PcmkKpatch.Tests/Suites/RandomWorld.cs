@@ -24,7 +24,8 @@ internal static class RandomWorld
         return world;
     }
 
-    // Every second world has the default parameters. The others have short times, which finds more errors in less time.
+    // Every second world has the product's parameters and times. The others have short ones, which finds more errors in
+    // less time.
     private static bool HasDefaults(int seed) => int.IsEvenInteger(seed);
 
     private static World Draw(int seed, Random random, int traceKept)
@@ -43,6 +44,8 @@ internal static class RandomWorld
             StandbyLag = random.Next(3) == 0 ? random.Seconds(0.001, 3) : TimeSpan.Zero,
             Policy = DrawPolicy(seed, random, more) with { Gates = shared ? "dlm.drain=warn" : "" },
             Faults = new Chaos(random, shared),
+            Times = HasDefaults(seed) ? WorkerTimes.Default : Timing.Worker,
+            PublishingMayFail = HasDefaults(seed),
         });
         DrawNodes(world, random);
         DrawNewKernel(world, more);

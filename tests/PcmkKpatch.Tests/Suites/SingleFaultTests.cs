@@ -32,6 +32,11 @@ public sealed class SingleFaultTests
     public void any_fault_at_any_port_call_with_three_nodes() =>
         Sweep(3, LoadOutcome.Accept, s_allFaults);
 
+    [TestCase(LoadOutcome.Accept)]
+    [TestCase(LoadOutcome.PanicInLoad)]
+    public void any_fault_at_any_port_call_with_the_times_of_the_product_and_while_publishing(LoadOutcome outcome) =>
+        Sweep(2, outcome, s_allFaults, new WorldOptions { Times = WorkerTimes.Default, PublishingMayFail = true });
+
     [Test]
     public void any_fault_at_any_port_call_with_late_standby_writes() =>
         Sweep(
