@@ -28,7 +28,8 @@ public static class OperatorRules
         // here, as in an administrator's standby, only this command notices that.
         { Run: null, Damaged: null } =>
             new(hasToken() ? null : "this node has no run to abort. To see which node has one: pcmk-kpatch status"),
-        { Run: { Phase: Phase.Acquire } waiting } => new(
+        // The same may happen after a worker has ended while it waited. Or the run has just taken the token.
+        { Run: { Phase: Phase.Acquire } waiting } when !hasToken() => new(
             "this node is only waiting for its turn, and nothing was changed. To prevent that its run begins: "
             + $"pcmk-kpatch hold {waiting.Node}"),
         _ => new(Refusal: null, WritesRequest: true),

@@ -19,6 +19,23 @@ public sealed class OperatorRulesTests
         story.UntilFirstRunEnded().ExpectEnd(Verdict.Patched, TokenState.Free);
     }
 
+    [Test]
+    public void abort_returns_a_node_whose_standby_came_back_after_its_waiting_worker_had_ended()
+    {
+        var story = Story.PatchingA();
+        CibConfiguration? old = null;
+        story.AtPhase(story.A, Phase.Drain, _ => old = story.A.Partition!.Cib.Configuration).UntilEnded();
+        story.World.Admin.Hold(story.A);
+        story.A.Disk.Installed = SimDisk.Patch(2);
+        story.UntilReported(story.A, "schedule.hold").A.Worker.Terminate("stop");
+        story.World.Admin.StandbyOn(story.A);
+        story.Until(() => story.A.Wanted is null, "the agent is stopped").World.Admin.Push(old!);
+
+        story.World.Admin.Abort(story.A);
+
+        story.Until(() => !story.InOurStandby(story.A) && story.Token.State != TokenState.Held, "it has returned");
+    }
+
     [TestCase(null, false, true, false)]
     [TestCase(null, true, false, false)]
     [TestCase("damaged", false, false, true)]

@@ -120,13 +120,13 @@ internal static class Ending
     }
 
     // Law 12: the probation continues while another node is still to get the patch. Only the agent starts the worker
-    // that ends it.
+    // that ends it. A node without the agent publishes nothing, so nobody can know that it has the patch already.
     private static bool AwaitsTrial(World world, SimNode node) =>
         node.Disk.Probation is { EndsAt: not null } probation && probation.Boot == node.BootId
-        && (node.Wanted is null || world.Nodes.Exists(n => !n.Kernel.HasInForce(probation.Patch) && MayBeDue(n)));
+        && world.Nodes.Exists(n => n.Wanted is null || (!n.Kernel.HasInForce(probation.Patch) && MayBeDue(n)));
 
     private static bool MayBeDue(SimNode node) =>
-        node.IsAnythingDue() || node.Wanted is null || NodeState.Parse(node.StateAttribute ?? "").IsDue != false;
+        node.IsAnythingDue() || NodeState.Parse(node.StateAttribute ?? "").IsDue != false;
 
     // The token reports a parked run. If an administrator overwrote the token, only the node itself reports it.
     private static bool IsReported(World world, Token token, SimNode node, Run parked) => token.State switch
@@ -143,8 +143,8 @@ internal static class Ending
         token.State is TokenState.Held or TokenState.Parked && IsWithoutAgent(world[token.Node]);
 
     private static bool IsWithoutAgent(SimNode node) =>
-        node is { Disk.Journal: null, Wanted: null, Worker.Runs: false, Partition: { } partition }
-        && partition.Cib.InStandby(node.Name);
+        node is { Disk.Journal: null or { Phase: Phase.Acquire }, Wanted: null, Worker.Runs: false }
+        && node.Partition?.Cib.InStandby(node.Name) == true;
 
     private static bool MayRehearse(World world, SimNode node, Partition partition) =>
         node.Wanted is not null

@@ -44,8 +44,8 @@ internal sealed class NoServiceDown(World world) : Law(world)
     }
 
     // Nothing of ours runs on the node, and Pacemaker starts nothing there. Only an administrator can end it.
-    private static bool IsRestoredUnnoticed(SimNode node) =>
-        node is { IsStandbyRestored: true, Disk.Journal: null, Wanted: null, Worker.Runs: false };
+    private static bool IsRestoredUnnoticed(SimNode node) => node.IsStandbyRestored
+        && node is { Disk.Journal: null or { Phase: Phase.Acquire }, Wanted: null, Worker.Runs: false };
 
     private static bool IsDrainedByUs(SimNode node) => node.Partition is { Cib: var cib }
         && !cib.Configuration.Standby.IsEmpty
