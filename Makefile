@@ -185,7 +185,7 @@ unit: ## run all unit tests with a part of the simulated clusters; takes less th
 test: ## run some tests of each kind, with real clusters and a real kernel; the last line is the summary
 	@tests/run
 
-test-all: ## run all tests: many hours; continues after an interruption. PARTS="lab unit" runs only these parts, TIMES=10 repeats them
+test-all: ## run all tests: many hours; continues after an interruption. PARTS="lab unit" runs only these parts, TIMES=2 repeats them
 	@tests/run --times $(or $(TIMES),1) $(or $(PARTS),--all)
 
 shell: ## open a shell with the labs' tools; see tests/lab/README.md

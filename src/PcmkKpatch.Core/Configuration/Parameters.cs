@@ -28,7 +28,7 @@ public static class Parameters
 
     private const string Package = "package";
 
-    // How each choice is written, the default first. Enum.GetNames is slow: it took a tenth of a monitor's time.
+    // How each choice is written, the default first. Enum.GetNames is slow: it would take a tenth of a monitor's time.
     private static readonly (Loader, string)[] s_loaders =
         [(Loader.Auto, "auto"), (Loader.Kpatch, "kpatch"), (Loader.Kernel, "kernel")];
     private static readonly (Rollback, string)[] s_rollbacks = [(Rollback.None, "none"), (Rollback.Reboot, "reboot")];

@@ -135,10 +135,9 @@ public sealed partial class NameTests
         Assert.That(wrong, Is.Empty);
     }
 
-    // "make install" copies only the folder docs, so a link out of it would lead nowhere.
+    // "make install" copies only the files that are directly in docs, so any other link would lead nowhere.
     private static bool LeavesDocs(string page, string file) =>
-        page.StartsWith("docs/", StringComparison.Ordinal)
-        && Path.GetRelativePath(Sources.Path("docs"), file).StartsWith("..", StringComparison.Ordinal);
+        Path.GetDirectoryName(page) == "docs" && Path.GetDirectoryName(file) != Path.GetFullPath(Sources.Path("docs"));
 
     [Test]
     public void source_files_named_in_the_documents_exist()
