@@ -65,6 +65,7 @@ internal sealed class SimKernel(World world, SimNode node, string release = SimK
     private readonly List<string> _log = ["Linux version 5.14"];
     private const int RecordsKept = 8;
     private bool _reversalStalls;
+    private string? _initializing;
     private (string Patch, LoadOutcome Outcome)? _underLoad;
 
     /// <summary>The release of this kernel.</summary>
@@ -182,7 +183,12 @@ internal sealed class SimKernel(World world, SimNode node, string release = SimK
                 return new LoadAnswer("");
             case LoadOutcome.LandsLate:
                 _modules.Add(module.Name);
-                Later(TimeSpan.FromSeconds(3), () => Enable(module, outcome));
+                _initializing = module.Name;
+                Later(TimeSpan.FromSeconds(3), () =>
+                {
+                    _initializing = null;
+                    Enable(module, outcome);
+                });
                 throw new ToolFailedException("insmod", null, "not done by its deadline");
             case LoadOutcome.LoaderGivesUp:
                 _modules.Add(module.Name);
@@ -208,6 +214,9 @@ internal sealed class SimKernel(World world, SimNode node, string release = SimK
 
     public void Remove(string name)
     {
+        // delete_module() in kernel/module/main.c.
+        if (_initializing == name)
+            throw new ToolFailedException("rmmod", 1, "Device or resource busy");
         if (_patches.All(patch => patch.Name != name))
             _modules.Remove(name);
     }
