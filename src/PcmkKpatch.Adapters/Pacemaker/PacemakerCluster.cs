@@ -112,6 +112,8 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
             Resources = mon.Resources,
         }.WithoutOldAttributes();
 
+    public IReadOnlyDictionary<string, string> ReadVersions() => NodeAttributes.Read(AttributeNames.Product);
+
     public Standby ReadStandby() => CibAdmin.QueryStandby(node());
 
     public void SetStandby() => ChangeStandby("--update", Standby.OurValue);

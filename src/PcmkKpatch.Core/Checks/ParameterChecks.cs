@@ -59,6 +59,10 @@ public static class ParameterChecks
     public static IEnumerable<Issue> CheckNames(AgentDefinition agent) =>
         [.. CheckUnknown(agent), .. CheckMisplaced(agent)];
 
+    /// <summary>That name is meant for Pacemaker, and not for an agent.</summary>
+    internal static bool IsOfPacemaker(string name) => s_ofAnyAgent.Contains(name) || s_metaAttributes.Contains(name)
+        || name.StartsWith("CRM_meta_", StringComparison.Ordinal);
+
     private static IEnumerable<Issue> CheckUnknown(AgentDefinition agent)
     {
         foreach (var (name, value) in agent.Parameters.Where(parameter => !IsKnown(parameter.Key)))
@@ -88,8 +92,7 @@ public static class ParameterChecks
     }
 
     private static bool IsKnown(string name) => Parameters.All.Any(parameter => parameter.Name == name)
-        || s_ofAnyAgent.Contains(name) || s_metaAttributes.Contains(name) || s_former.Contains(name)
-        || name.StartsWith("CRM_meta_", StringComparison.Ordinal);
+        || s_former.Contains(name) || IsOfPacemaker(name);
 
     // Letter case, and - for _, do not count as edits. "maintenance_window" is nearest to the word that it contains.
     private static (string Name, int Edits) FindNearest(string name)

@@ -1,46 +1,5 @@
 namespace PcmkKpatch.Core.Checks;
 
-/// <summary>When a run asks a check. Several are asked more than once, because the answer may change.</summary>
-[Flags]
-public enum Stage
-{
-    /// <summary>Before it takes the token.</summary>
-    Acquire = 1,
-
-    /// <summary>With the token, before anything is changed.</summary>
-    Gate = 2,
-
-    /// <summary>
-    /// As for <see cref="Gate"/>, but a refusal only counts when the cluster has finished moving resources.
-    /// </summary>
-    Risk = 4,
-
-    /// <summary>Right before the reboot or the load.</summary>
-    Load = 8,
-}
-
-/// <summary>What a check is about, and so who can ask it.</summary>
-public enum Scope
-{
-    /// <summary>The cluster. Every node gets the same answer.</summary>
-    Cluster,
-
-    /// <summary>A node. Every node can ask it about each other.</summary>
-    Node,
-
-    /// <summary>This node. Only the node itself can ask it.</summary>
-    ThisNode,
-
-    /// <summary>The patch that is due on this node. A rehearsal does not ask it.</summary>
-    Patch,
-
-    /// <summary>The reboot into a newer kernel that is due on this node.</summary>
-    Reboot,
-
-    /// <summary>Only a run asks it.</summary>
-    Run,
-}
-
 /// <summary>
 /// Every check that can prevent a run, in the order in which it is asked. The run itself and the commands plan, check
 /// and rehearse all ask this one list, so they cannot disagree.
@@ -311,9 +270,12 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
 
     private IEnumerable<Issue> CheckToken() => NeedsToken ? TokenChecks.Check(Token, Policy, Now) : [];
 
-    private IReadOnlyList<Issue> CheckParameterNames() => OrUnknown(
-        () => Ports.Forecast.Config().Agents.SelectMany(ParameterChecks.CheckNames),
-        reason => Catalogue.AgentUnknown.With(reason));
+    private IReadOnlyList<Issue> CheckParameterNames()
+    {
+        IEnumerable<Issue> Check(ClusterConfig config) =>
+            config.Agents.SelectMany(ParameterChecks.CheckNames).Concat(VersionChecks.Check(Cluster, config));
+        return OrUnknown(() => Check(Ports.Forecast.Config()), reason => Catalogue.AgentUnknown.With(reason));
+    }
 
     private IEnumerable<Issue> CheckStandby()
     {

@@ -8,9 +8,6 @@ namespace PcmkKpatch.Core.Runs;
 /// <param name="histories">The last runs of all nodes.</param>
 public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> histories)
 {
-    // The version before trials existed.
-    private const string WithoutTrials = "0.1.0";
-
     /// <summary>
     /// What other nodes have got before this one. Null if it is the first. If the others have the new kernel without
     /// its patch, this node is the first with the patch.
@@ -86,7 +83,7 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
 
     /// <summary>False if no worker will ever answer there: the agent is stopped, or too old.</summary>
     public static bool CanAnswer(ClusterView view, string node) =>
-        view.FindNodesWithAgent().Contains(node) && view.Node(node)?[AttributeNames.Product] != WithoutTrials;
+        view.FindNodesWithAgent().Contains(node) && view.Node(node)?.HasOlderVersion != true;
 
     // If its run has failed after the trial, it may not have published the patch.
     private bool MayWait(NodeView node, TrialSubject subject) =>

@@ -1,11 +1,11 @@
 namespace PcmkKpatch.Commands;
 
 /// <summary>pcmk-kpatch resume: allows a rollout to begin, or to continue after it was halted.</summary>
-internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
+internal sealed class ResumeCommand(ICluster cluster, ITokenStore tokens, IHost host)
 {
     public static Subcommand Define(Services services) => new(
         CommandGroup.Act, "resume", "allow the rollout to begin, or to continue after a halt", [],
-        _ => new ResumeCommand(services.Tokens, services.Host).Execute())
+        _ => new ResumeCommand(services.Cluster, services.Tokens, services.Host).Execute())
     {
         Description = "Allows the first rollout, or lets a halted one continue on all nodes. Run it on any node after "
             + "you have fixed the cause.",
@@ -17,7 +17,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
         var token = tokens.Read();
         if (OperatorAction.WhyNotHere() is { } why)
             return Terminal.Refuse(why);
-        var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest);
+        var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest, FindIgnoredParameter);
         if (plan.Refusal is { } refusal)
             return Terminal.Refuse(refusal);
         if (plan.Next is null)
@@ -30,6 +30,8 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
     }
 
     private static bool LacksAgent() => FactReader.Try(ClusterQuery.ReadConfig).OrNull() is { Agents: [] };
+
+    private Issue? FindIgnoredParameter() => VersionChecks.FindIgnoredParameter(cluster, ClusterQuery.ReadConfig);
 
     private int ReportFirst()
     {

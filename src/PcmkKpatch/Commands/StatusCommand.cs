@@ -70,7 +70,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             WorkerStuck = here.Stuck?.Why,
             JournalDamaged = here.Journal.Damaged,
             Quarantined = [.. cluster.Quarantines.Select(one => one.Patch).Distinct()],
-            Warnings = [.. Warnings(query.Wanted, kernel.Release)],
+            Warnings = [.. Warnings(query.Wanted, kernel.Release, view)],
             Summary = advice.Summary,
             WhatToDo = advice.WhatToDo,
             Nodes = [.. view.Nodes.Select(node => Node(node, view.LocalNode, kernel))],
@@ -81,8 +81,10 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
         };
     }
 
-    private static IEnumerable<string> Warnings(Policy? wanted, string release)
+    private static IEnumerable<string> Warnings(Policy? wanted, string release, ClusterView view)
     {
+        if (VersionChecks.DescribeOlder(view) is { } older)
+            yield return NodeState.JoinRemedy(older.ToString(), older.Remedy);
         if (wanted is { } policy && Parameters.IsPackage(policy.Patch) && Packages.Problem(release) is { } problem)
             yield return $"the newest patch package is not known: {problem}";
     }

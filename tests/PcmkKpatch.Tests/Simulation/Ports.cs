@@ -58,6 +58,11 @@ internal sealed partial class SimPorts(World world, SimNode node)
         return view;
     }
 
+    // An older node does not ask.
+    IReadOnlyDictionary<string, string> ICluster.ReadVersions() => Call("Cluster.ReadVersions", () =>
+        (node.Partition?.Members ?? []).Where(member => member.IsOldVersion && !node.IsOldVersion)
+            .ToDictionary(member => member.Name, _ => NodeView.OlderVersion));
+
     Standby ICluster.ReadStandby() => Call("Cluster.ReadStandby", () =>
     {
         world.Laws.ReadingStandby(node);
@@ -148,7 +153,8 @@ internal sealed partial class SimPorts(World world, SimNode node)
         }
     }
 
-    ClusterConfig IImpactForecast.Config() => Call("Forecast.Config", () => Views.Config);
+    ClusterConfig IImpactForecast.Config() =>
+        Call("Forecast.Config", () => node.IsOldVersion ? Views.Config : world.Config);
 
     IReadOnlyList<MoveConstraint> IImpactForecast.MoveConstraints() =>
         Call<IReadOnlyList<MoveConstraint>>("Forecast.MoveConstraints", () => []);

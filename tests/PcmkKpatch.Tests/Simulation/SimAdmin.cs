@@ -7,6 +7,9 @@ internal sealed class SimAdmin(World world)
 {
     private int _rehearsals, _mounts;
 
+    /// <summary>The builds that "release" has quarantined.</summary>
+    public HashSet<string> Suspected { get; } = [];
+
     /// <summary>pcs node standby: the permanent kind.</summary>
     public void StandbyOn(SimNode node) => SetPermanent(node, "on");
 
@@ -216,11 +219,18 @@ internal sealed class SimAdmin(World world)
     }
 
     /// <summary>pcmk-kpatch resume, on a node with quorum.</summary>
-    public void Resume()
+    public void Resume() => Resume(on: null);
+
+    public void Resume(SimNode? on)
     {
         foreach (var partition in world.Cluster.Partitions.Where(p => p.QuorumByCib).ToList())
         {
-            var plan = OperatorRules.Resume(partition.Cib.Stored.Token, () => false, () => partition.Cib.ParsedRequest);
+            var ports = new SimPorts(world, on ?? partition.Members[0]) { IsReliable = true }.All;
+            var plan = OperatorRules.Resume(
+                partition.Cib.Stored.Token,
+                lacksAgent: () => false,
+                () => partition.Cib.ParsedRequest,
+                () => VersionChecks.FindIgnoredParameter(ports.Cluster, ports.Forecast.Config));
             if (plan.Cancels is not null)
                 CancelRehearsal();
             ChangeToken(partition, plan.Next);
@@ -311,7 +321,11 @@ internal sealed class SimAdmin(World world)
             if (plan.Refusal is not null || !world.Nodes.Exists(n => n.Name == token!.Node && mayRelease(n)))
                 continue;
             if (plan.Quarantine is { } suspect)
+            {
                 world.Cluster.Publish(node, suspect);
+                Suspected.Add(suspect.Build);
+            }
+
             ChangeToken(node.Partition, plan.Next);
             return;
         }

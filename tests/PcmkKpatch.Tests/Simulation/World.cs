@@ -90,6 +90,9 @@ internal sealed class World
         }
     }
 
+    /// <summary>How the agent is defined in the CIB. Only the names of its parameters are used.</summary>
+    public ClusterConfig Config { get; set; } = Views.Config;
+
     /// <summary>True if rollback=reboot was ever configured.</summary>
     public bool RebootWasConfigured { get; private set; }
 

@@ -67,7 +67,9 @@ public sealed class OperatorRulesTests
     [TestCase("held v9", false, false)]
     public void resume_needs_an_agent_and_a_token_that_it_can_read(string? text, bool lacksAgent, bool isFreed)
     {
-        var plan = OperatorRules.Resume(text is null ? null : Token.Parse(text), () => lacksAgent, () => null);
+        var token = text is null ? null : Token.Parse(text);
+
+        var plan = OperatorRules.Resume(token, () => lacksAgent, () => null, () => null);
 
         Assert.That((plan.Refusal is null, plan.Next), Is.EqualTo((isFreed, isFreed ? Token.Free : null)));
     }

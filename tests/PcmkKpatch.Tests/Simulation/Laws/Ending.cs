@@ -156,13 +156,15 @@ internal static class Ending
         node is { Wanted: not null, PatchOnDisk: { } module }
         && node.PatchIsDue()
         && !world.Nodes.Exists(n => n.Disk.Quarantined.Contains(module.BuildId))
-        && !IsQuarantinedByTrial(world, node, module)
+        && !IsQuarantinedByOthers(world, node, module)
         && !node.Kernel.HasLeftOver(module.Name)
         && !node.Kernel.InTransition
         && world.Nodes.Exists(n => n != node && n.Partition is { } partition && !partition.Cib.InStandby(n.Name));
 
-    // The patched node was lost in its trial. If it did not really crash, only the cluster has the quarantine.
-    private static bool IsQuarantinedByTrial(World world, SimNode node, PatchModule module) =>
+    // A node was lost in its trial, or its token was released. If it did not really crash with the patch, only the
+    // cluster has the quarantine.
+    private static bool IsQuarantinedByOthers(World world, SimNode node, PatchModule module) =>
         world.Cluster.CibOf(node).Quarantines.Any(quarantine => quarantine.Build == module.BuildId)
-        && world.Nodes.Exists(waiting => waiting.Disk.History.Any(run => run.Verdict == Verdict.TrialFailed));
+        && (world.Admin.Suspected.Contains(module.BuildId)
+            || world.Nodes.Exists(waiting => waiting.Disk.History.Any(run => run.Verdict == Verdict.TrialFailed)));
 }

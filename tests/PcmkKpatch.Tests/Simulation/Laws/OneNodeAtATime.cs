@@ -43,7 +43,10 @@ internal sealed class OneNodeAtATime(World world) : Law(world)
         // It lets another node begin.
         var chooses = from.State == TokenState.Free && to is { State: TokenState.Free, Next: not null }
             && node.Disk.Journal?.Phase == Phase.Acquire;
-        if (!takes && !leaves && !parksAgain && !halts && !reboots && !chooses)
+        // An older node would ignore a parameter.
+        var stopsOlder = from.State == TokenState.Free && to.State == TokenState.Halted
+            && node.Disk.Journal?.Phase == Phase.Acquire && World.Nodes.Exists(other => other.IsOldVersion);
+        if (!takes && !leaves && !parksAgain && !halts && !reboots && !chooses && !stopsOlder)
             Violated($"{node} in run {run} changes the token from '{from}' to '{to}'");
         if (leaves && to.State != TokenState.Parked)
             _changing.Remove(node);
