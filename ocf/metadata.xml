@@ -132,6 +132,31 @@ The most useful parameters are listed first. Most clusters need no others.
       <shortdesc lang="en">delay before a node tries again</shortdesc>
       <content type="string" default="15min"/>
     </parameter>
+    <parameter name="fence_quiet" unique="0" required="0">
+      <longdesc lang="en">Deprecated. With any value, no run starts for 10 minutes after a fence, unless gates has fencing.recent=off.</longdesc>
+      <shortdesc lang="en">Deprecated: has no effect</shortdesc>
+      <content type="string" default="10min"/>
+    </parameter>
+    <parameter name="max_failures" unique="0" required="0">
+      <longdesc lang="en">Deprecated. With any value, the first failed load halts the rollout.</longdesc>
+      <shortdesc lang="en">Deprecated: has no effect</shortdesc>
+      <content type="string" default="0"/>
+    </parameter>
+    <parameter name="max_skew" unique="0" required="0">
+      <longdesc lang="en">Deprecated. With any value, nodes with different software are reported after 7 days.</longdesc>
+      <shortdesc lang="en">Deprecated: has no effect</shortdesc>
+      <content type="string" default="0"/>
+    </parameter>
+    <parameter name="quarantine_scope" unique="0" required="0">
+      <longdesc lang="en">Deprecated. With any value, no node loads a patch that crashed one of them.</longdesc>
+      <shortdesc lang="en">Deprecated: has no effect</shortdesc>
+      <content type="string" default="cluster"/>
+    </parameter>
+    <parameter name="write_probe" unique="0" required="0">
+      <longdesc lang="en">Deprecated. With any value, no file is written to shared file systems; health_check can do that.</longdesc>
+      <shortdesc lang="en">Deprecated: has no effect</shortdesc>
+      <content type="string" default="false"/>
+    </parameter>
   </parameters>
   <actions>
     <action name="start" timeout="60s"/>

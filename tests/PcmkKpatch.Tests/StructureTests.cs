@@ -21,6 +21,10 @@ public sealed class StructureTests
         "Metrics", "LiveStatus",
     ];
 
+    // It knows the earlier releases, and may use every folder. Only these types of the core ask it, in one line each.
+    private const string Compatibility = "Compatibility";
+    private static readonly string[] s_hooks = ["Metadata", "ParameterChecks", "ParameterReader"];
+
     private static readonly IReadOnlyList<SyntaxTree> s_code =
     [
         .. new[] { "src", "tests", "bench" }
@@ -54,7 +58,38 @@ public sealed class StructureTests
             .Where(name => name.StartsWith("PcmkKpatch.Core.", StringComparison.Ordinal))
             .Select(name => name.Split('.')[2]);
 
-        Assert.That(folders.Distinct(), Is.EquivalentTo(s_folders));
+        Assert.That(folders.Distinct(), Is.EquivalentTo(s_folders.Append(Compatibility)));
+    }
+
+    [Test]
+    public void only_the_hooks_use_the_folder_for_earlier_releases()
+    {
+        const string Folder = $"PcmkKpatch.Core.{Compatibility}";
+        var users = Types.InAssembly(typeof(Catalogue).Assembly)
+            .That().DoNotResideInNamespace(Folder).And().HaveDependencyOn(Folder).GetTypes();
+
+        Assert.That(users.Select(type => (type.DeclaringType ?? type).Name).Distinct(), Is.EquivalentTo(s_hooks));
+    }
+
+    // Not "health", "unload" and "yes": Pacemaker, kpatch and other parameters have these words too.
+    [Test]
+    public void only_the_folder_for_earlier_releases_knows_their_names()
+    {
+        string[] inAnyText =
+        [
+            "fence_quiet", "max_failures", "max_skew", "quarantine_scope", "write_probe", "drain=health",
+            "rollback=unload", "persist=yes", "order=fewest", "kernel.kprobes", "hold --list", "report --last",
+            "failed_loads", "kpatch_attention", "ask_also_on", "looked_at", "order_is_set", "failed_stops",
+            "home_seconds", "signer_key",
+        ];
+        string[] asWholeText = ["proved", "--last", "fewest", "attention", "attention_info", "death", "said", "signer"];
+        bool IsFormer(string text) => asWholeText.Contains(text) || inAnyText.Any(text.Contains);
+        var knowing = s_code
+            .Where(tree => tree.FilePath.StartsWith("src/") && !tree.FilePath.Contains($"/{Compatibility}/"))
+            .SelectMany(tree => tree.GetRoot().DescendantTokens())
+            .Where(token => !token.IsKind(SyntaxKind.IdentifierToken) && IsFormer(token.ValueText));
+
+        Assert.That(knowing.Select(token => Where(token.Parent!)), Is.Empty);
     }
 
     [Test]

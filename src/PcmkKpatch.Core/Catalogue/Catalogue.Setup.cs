@@ -91,12 +91,6 @@ public static partial class Catalogue
         "correct its name, or remove it. To see all names: pcs resource describe ocf:pcmk:kpatch")
     { Command = "{command}", ActionRequired = true, EndsForAllNodes = true };
 
-    public static readonly IssueKind AgentParameterFormer = new(
-        "agent.parameter-former",
-        "the parameter {name} has no effect any more",
-        "remove it")
-    { Command = "{command}", Severity = Severity.Warning };
-
     public static readonly IssueKind AgentParameterMisplaced = new(
         "agent.parameter-misplaced",
         "{name} is set as a meta attribute of {owner}, where it has no effect",

@@ -13,10 +13,6 @@ public static class ParameterChecks
     private static readonly string[] s_ofAnyAgent =
         ["trace_ra", "trace_file", "trace_dir", "OCF_CHECK_LEVEL", "crm_feature_set"];
 
-    // The first release had these. They have no effect any more, but a cluster that sets them must keep working.
-    private static readonly string[] s_former =
-        ["fence_quiet", "max_failures", "max_skew", "quarantine_scope", "write_probe"];
-
     // "Resource Options" and "Clone Options" in Pacemaker Explained. "notify" is also one of our parameters.
     private static readonly string[] s_metaAttributes =
     [
@@ -38,13 +34,13 @@ public static class ParameterChecks
                 var move = $"pcs resource meta {agent.Whole} {name}={Quote(value)} && {remove}";
                 yield return Catalogue.AgentMetaMisplaced.With(name, agent.Id, move);
             }
-            else if (s_former.Contains(name))
-            {
-                yield return Catalogue.AgentParameterFormer.With(name, remove);
-            }
             else if (Parameters.Parse(asked => asked == name ? value : null, out var errors) is null)
             {
                 yield return Catalogue.AgentParameter.With(string.Join("; ", errors), remove);
+            }
+            else if (Compatibility.FormerParameters.Check(name, value, today => remove + Quote(today)) is { } former)
+            {
+                yield return former;
             }
         }
 
@@ -92,7 +88,7 @@ public static class ParameterChecks
     }
 
     private static bool IsKnown(string name) => Parameters.All.Any(parameter => parameter.Name == name)
-        || s_former.Contains(name) || IsOfPacemaker(name);
+        || Compatibility.FormerParameters.Contains(name) || IsOfPacemaker(name);
 
     // Letter case, and - for _, do not count as edits. "maintenance_window" is nearest to the word that it contains.
     private static (string Name, int Edits) FindNearest(string name)

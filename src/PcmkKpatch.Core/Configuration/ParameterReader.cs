@@ -53,8 +53,9 @@ internal sealed class ParameterReader(Func<string, string?> value)
     }
 
     /// <summary>The administrator's value, otherwise the default.</summary>
-    public string ValueOf(Parameter parameter) =>
-        value(parameter.Name) is { Length: > 0 } text ? text : parameter.Default;
+    public string ValueOf(Parameter parameter) => value(parameter.Name) is { Length: > 0 } text
+        ? Compatibility.FormerParameters.Translate(parameter.Name, text)
+        : parameter.Default;
 
     private void Reject(Parameter parameter, string text, string why)
     {

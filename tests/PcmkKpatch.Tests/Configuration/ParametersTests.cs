@@ -120,7 +120,7 @@ public sealed class ParametersTests
     [TestCase("loader", "Kernel", "auto, kpatch, kernel")]
     [TestCase("loader", "0", "auto, kpatch, kernel")]
     [TestCase("rollback", "true", "none, reboot")]
-    [TestCase("persist", "yes", "auto, no")]
+    [TestCase("persist", "always", "auto, no")]
     public void an_unknown_word_is_refused_with_the_valid_ones(string parameter, string text, string words) =>
         ExpectError(parameter, text, words);
 
