@@ -22,8 +22,7 @@ internal static class CommandLine
 
     public static int Run(string[] args)
     {
-        string[] words = args is ["help", .. var about] ? [.. about, "--help"] : args;
-        var parsed = Root(new Services()).Parse(words, s_parser);
+        var parsed = Parse(Root(new Services()), args);
         if (parsed.Action is ParseErrorAction)
             return RefuseUsage(parsed);
         try
@@ -34,6 +33,12 @@ internal static class CommandLine
         {
             return Terminal.Refuse(e.Message);
         }
+    }
+
+    public static ParseResult Parse(RootCommand root, string[] args)
+    {
+        string[] words = args is ["help", .. var about] ? [.. about, "--help"] : args;
+        return root.Parse(Core.Compatibility.FormerCommands.Translate(words), s_parser);
     }
 
     /// <summary>The whole command line. The help, the completion and the tests of the documents read it.</summary>

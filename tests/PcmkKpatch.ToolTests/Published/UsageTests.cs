@@ -39,16 +39,18 @@ internal sealed class UsageTests
     [TestCase("hold", "")]
     [TestCase("hold", "n1", "n2")]
     [TestCase("hold", "--all", "n1")]
-    [TestCase("hold", "--clear")]
-    [TestCase("hold", "--until", "3d")]
     [TestCase("hold", "--until")]
     [TestCase("hold", "--until", "")]
     [TestCase("hold", "--until", "--reason", "x")]
     [TestCase("hold", "--until", "2h", "--until", "3h")]
-    [TestCase("hold", "--reason", "freeze")]
     [TestCase("hold", "n1", "--reason")]
     [TestCase("hold", "--clear", "--reason", "x")]
     [TestCase("hold", "--clear", "n1", "--until", "2h")]
+    [TestCase("hold", "--list", "n1")]
+    [TestCase("hold", "--list", "--clear")]
+    [TestCase("report", "--last", "run-1")]
+    [TestCase("report", "--last", "--since", "3d")]
+    [TestCase("proved", "now")]
     [TestCase("resume", "n1")]
     [TestCase("abort", "--force")]
     [TestCase("release", "n1")]
@@ -71,7 +73,7 @@ internal sealed class UsageTests
     [TestCase("meta-data")]
     public void wrong_usage_is_refused(params string[] arguments)
     {
-        var parsed = ProgramHelp.Root.Parse(arguments);
+        var parsed = CommandLine.Parse(ProgramHelp.Root, arguments);
 
         Assert.That(parsed.Action, Is.InstanceOf<ParseErrorAction>());
         Assert.That(parsed.Errors[0].Message, Does.Match("^[^\n]+$"));
