@@ -87,27 +87,33 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         var withReboot = nodes.Exists(node => node.NewKernel is not null);
         var estimate = Run.Estimate(policy, last, withReboot);
         var trial = FindTrial(view, nodes, runs, policy);
-        return PlanSummary.Complete(new PlanReport
+        return PlanSummary.Complete(AddClusterFacts(view, new PlanReport
         {
             Outcome = "",
             Summary = "",
             LocalNode = view == Nothing ? null : view.LocalNode,
             AgentStarted = wanted is not null,
             Order = order,
+            OrderParameter = policy.Order,
             Interruptions = interruptions,
             Trial = trial,
             When = PlanSummary.When(policy.Timetable(), estimate, now.Wall),
             EstimatedSeconds = (long)estimate.TotalSeconds,
             EstimatedByHistory = Run.IsComparable(policy, last, withReboot),
             EstimatedSecondsOfAll = (long)EstimateAll(order.Count, estimate, trial, policy).TotalSeconds,
-            Quorum = FactReader.Try(() => QuorumChecks.Describe(ports.Forecast.Votes())).OrNull(),
-            Reboots = RebootStatus.Of(view.Nodes),
             Refused = NodePlanner.AtLevel(GateLevel.Refuse, policy.Levels(policy.Drain), issues),
             Warnings = NodePlanner.AtLevel(GateLevel.Warn, policy.Levels(policy.Drain), issues),
             Notes = notes,
             Nodes = nodes,
-        });
+        }));
     }
+
+    private PlanReport AddClusterFacts(ClusterView view, PlanReport report) => report with
+    {
+        Quorum = FactReader.Try(() => QuorumChecks.Describe(ports.Forecast.Votes())).OrNull(),
+        Reboots = RebootStatus.Of(view.Nodes),
+        Drifts = [.. DriftChecks.Find(view).Select(PlanDrift.Of)],
+    };
 
     // The histories are among the cluster properties. If those cannot be read, a trial that is done is planned again.
     private PlanTrial? FindTrial(ClusterView view, List<NodePlan> nodes, List<SimulatedRun>? runs, Policy policy)

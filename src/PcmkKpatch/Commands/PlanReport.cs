@@ -24,6 +24,9 @@ internal sealed record PlanReport
     /// </summary>
     public required IReadOnlyList<string> Order { get; init; }
 
+    /// <summary>The value of the parameter "order"; empty if no node is named.</summary>
+    public string OrderParameter { get; init; } = "";
+
     /// <summary>
     /// How often the rollout interrupts each service, in this order; null if that was not simulated. If only some runs
     /// were, a note says so.
@@ -51,6 +54,9 @@ internal sealed record PlanReport
     /// <summary>Whether the reboot of each node into a newer kernel can wait.</summary>
     public IReadOnlyList<RebootStatus> Reboots { get; init; } = [];
 
+    /// <summary>What differs between the nodes.</summary>
+    public IReadOnlyList<PlanDrift> Drifts { get; init; } = [];
+
     /// <summary>What prevents a run on any node.</summary>
     public required IReadOnlyList<Issue> Refused { get; init; }
 
@@ -68,6 +74,13 @@ internal sealed record PlanReport
 internal sealed record ServiceInterruptions(string Service, int Times)
 {
     public override string ToString() => $"{Times} of {Service}";
+}
+
+/// <param name="Id">The id of the issue.</param>
+/// <param name="Since">Since when the nodes differ, at the latest, in UTC; null if that is unknown.</param>
+internal sealed record PlanDrift(string Id, string Why, DateTime? Since)
+{
+    public static PlanDrift Of(Issue drift) => new(drift.Id, drift.Why, drift.Since?.UtcDateTime);
 }
 
 /// <summary>When the parameters "window" and "blackout" allow runs.</summary>
