@@ -59,6 +59,9 @@ internal sealed class Agent(ILogger log)
             return Fail(ExitCode.Permission, "only root can load live patches: run this as root");
         if (OcfEnvironment.ReadPolicy(out var errors) is not { } policy)
             return Fail(ExitCode.BadParameters, string.Join("; ", errors));
+        // If this fails, the worker tries it again, and reports why.
+        if (action != "validate-all")
+            _ = Attempt.Run(() => FirstReleaseFiles.Adopt(_host));
         return action switch
         {
             "start" => Start(policy),
@@ -138,7 +141,7 @@ internal sealed class Agent(ILogger log)
 
     private ExitCode Monitor(Policy policy)
     {
-        if (!File.Exists(Paths.Parameters))
+        if (!FirstReleaseFiles.IsAgentStarted())
         {
             Cycle.ProbeStopped();
             return ExitCode.NotRunning;
@@ -159,7 +162,7 @@ internal sealed class Agent(ILogger log)
 
     private ExitCode Stop()
     {
-        if (File.Exists(Paths.Parameters))
+        if (FirstReleaseFiles.IsAgentStarted())
             Cycle.Stop();
         return ExitCode.Success;
     }

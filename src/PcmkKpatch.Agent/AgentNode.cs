@@ -18,6 +18,8 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
 
     public bool HasJournal => File.Exists(Paths.Journal);
 
+    public bool HasOldFiles => FirstReleaseFiles.AreLeft;
+
     public TimeSpan TimeSinceStart => AgeOf(Paths.Parameters);
 
     public TimeSpan TimeSinceSelfCheck => AgeOf(Paths.SelfChecked);

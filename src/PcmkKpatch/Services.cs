@@ -26,12 +26,14 @@ internal sealed class Services
             new LineLoggerProvider(LineLoggerProvider.ToProgress),
         ]);
         var log = loggers.CreateLogger("pcmk-kpatch");
+        // Before the worker publishes its quarantines. If this fails, its first step tries again, and reports why.
+        _ = Attempt.Run(() => FirstReleaseFiles.Adopt(Host));
         var packages = new Packages(log, Uptime);
         var kernel = new SysKernel(package: packages.Newest, changeable: RootOnly.Problem);
         var cluster = new PacemakerCluster(() => Host.Node) { RestoresAttributes = true };
         // Each step replaces this forecast by its own.
         var ports = Ports(cluster, new PacemakerForecast(), kernel, packages);
-        var process = new WorkerProcess(ports, cluster.BeginForecast);
+        var process = new WorkerProcess(ports, cluster.BeginForecast, new FirstReleaseUpgrade(ports, log.Warn));
         var worker = new WorkerPorts(
             process, new NodePublisher(Host), new CibQuarantines(Host), Notifier: process, new WorkerLog(Host, log));
         return new WorkerLoop(new WorkerCycle(ports, worker, WorkerTimes.Default), log).Execute();

@@ -1,4 +1,5 @@
 global using PcmkKpatch.Commands;
+global using PcmkKpatch.Compatibility;
 global using PcmkKpatch.Host;
 global using PcmkKpatch.Livepatch;
 global using PcmkKpatch.Pacemaker;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using PcmkKpatch.Core.Compatibility;
 
 namespace PcmkKpatch.Host;
 
@@ -17,10 +18,13 @@ internal static class AgentRecords
     {
         var probation = JsonElement.Parse(json, s_options);
         CheckFormat(probation, PatchProbation.KnownFormat);
-        CheckMembers(probation, ["format", "boot", "patch", "build_id", "ends_at"]);
+        var end = probation.TryGetProperty(FirstReleaseProbation.EndMember, out _)
+            ? FirstReleaseProbation.EndMember
+            : "ends_at";
+        CheckMembers(probation, ["format", "boot", "patch", "build_id", end]);
         return new PatchProbation(Text(probation, "boot"), Text(probation, "patch"), Text(probation, "build_id"))
         {
-            EndsAt = OptionalTime(probation, "ends_at"),
+            EndsAt = OptionalTime(probation, end),
         };
     }
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace PcmkKpatch.Host;
 
 /// <summary>
-/// The records of this node's last runs, one file each. They are for administrators, and no decision depends on them.
+/// The records of this node's last runs, one file each. They are for administrators, and for the other nodes.
 /// Their names begin with the time, so they sort by time. If several runs in a row were postponed, only the last one
 /// is kept. It says how many there were.
 /// </summary>
@@ -11,6 +11,7 @@ internal sealed class HistoryFolder(string folder)
 {
     private const int MostRuns = 100;
     private const int LongestId = 64;
+    private readonly HashSet<string> _readable = [];
 
     public static HistoryFolder OfThisNode { get; } = new(Paths.History);
 
@@ -59,6 +60,20 @@ internal sealed class HistoryFolder(string folder)
 
     /// <summary>The records that this version cannot read.</summary>
     public IReadOnlyList<string> Unreadable() => [.. RecordPaths().Where(path => Read(path) is null)];
+
+    /// <summary>Why one of them cannot be read; null if all can. A waiting worker asks this often.</summary>
+    public string? FindUnreadable()
+    {
+        foreach (var path in RecordPaths().Where(path => !_readable.Contains(path)))
+        {
+            // The worker may have deleted it just now.
+            if (Read(path) is null && File.Exists(path))
+                return $"{path} is damaged, or a newer pcmk-kpatch wrote it";
+            _readable.Add(path);
+        }
+
+        return null;
+    }
 
     private List<string> RecordPaths() =>
         Directory.Exists(folder) ? [.. Directory.GetFiles(folder, "*.json").Order(StringComparer.Ordinal)] : [];

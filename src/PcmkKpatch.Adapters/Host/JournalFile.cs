@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Mono.Unix.Native;
+using PcmkKpatch.Core.Compatibility;
 
 namespace PcmkKpatch.Host;
 
@@ -45,6 +46,10 @@ internal sealed class JournalFile(string folder) : IJournal
             return new JournalEntry(null, $"{_path} cannot be read: {e.Message}");
         }
     }
+
+    /// <summary>The first release wrote the run that <see cref="Read"/> has returned.</summary>
+    public bool IsOfFirstRelease() =>
+        Newest(Files.ReadBytes(_path)) is { } newest && FirstReleaseRun.IsOne(JsonNode.Parse(newest.Record));
 
     public void Write(Run run)
     {
@@ -109,7 +114,7 @@ internal sealed class JournalFile(string folder) : IJournal
     {
         _ = ReadRecord<Run?>(_lastPath, null, Records.ReadRun, out var last);
         _ = ReadRecord(_rehearsedPath, [], Records.ReadRuns, out var rehearsed);
-        return last ?? rehearsed;
+        return last ?? rehearsed ?? _history.FindUnreadable();
     }
 
     // A journal that is damaged, or that a newer version wrote, is kept for a support case. This process needs to look
@@ -277,8 +282,28 @@ internal sealed partial class Records : JsonSerializerContext
         ? [.. runs.Select(Read)]
         : throw new JsonException("it is not a list");
 
+    /// <summary>A run or a list of runs in today's format. Null if it is not one of the first release.</summary>
+    public static byte[]? Convert(byte[] json)
+    {
+        try
+        {
+            return Node(json) switch
+            {
+                JsonArray runs when runs.Any(FirstReleaseRun.IsOne) =>
+                    JsonSerializer.SerializeToUtf8Bytes(ReadRuns(json), Default.IReadOnlyListRun),
+                var run when FirstReleaseRun.IsOne(run) => JsonSerializer.SerializeToUtf8Bytes(Read(run), Default.Run),
+                _ => null,
+            };
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
     private static Run Read(JsonNode? node)
     {
+        FirstReleaseRun.Translate(node);
         // Check the format first. A newer one also has new members, and an error about them would not say what to do.
         var member = (node as JsonObject)?["format"] as JsonValue;
         const int Known = Core.Runs.Run.KnownFormat;

@@ -10,9 +10,20 @@ internal sealed class ProbationStore : IProbationStore
 {
     private readonly List<PatchProbation> _newlyQuarantined = [];
 
-    public PatchProbation? Read() => File.Exists(Paths.Probation) ? ReadFile(Paths.Probation) : null;
+    public PatchProbation? Read() => FirstReleaseFiles.FindProbation() is { } path ? ReadFile(path) : null;
 
-    public void Start(PatchProbation probation) => Files.WriteDurably(Paths.Probation, ToJson(probation));
+    public void Start(PatchProbation probation)
+    {
+        Files.WriteDurably(Paths.Probation, ToJson(probation));
+        FirstReleaseFiles.EndProbation();
+    }
+
+    /// <summary>Deletes the file of the probation, and leaves its unit.</summary>
+    public static void Delete()
+    {
+        FirstReleaseFiles.EndProbation();
+        Files.Delete(Paths.Probation);
+    }
 
     public void SetEnd(PatchProbation probation, TimeSpan duration, TimeSpan uptime, bool awaitsTrial)
     {
@@ -23,7 +34,7 @@ internal sealed class ProbationStore : IProbationStore
 
     public void Clear()
     {
-        Files.Delete(Paths.Probation);
+        Delete();
         SystemdRun.CancelEndOfProbation();
     }
 
@@ -38,7 +49,7 @@ internal sealed class ProbationStore : IProbationStore
             throw new ToolFailedException(Paths.Quarantine, null, e.Message);
         }
 
-        Files.WriteDurably(Path.Combine(Paths.Quarantine, FileName(probation.BuildId)), ToJson(probation));
+        Files.WriteDurably(QuarantinePath(probation.BuildId), ToJson(probation));
         _newlyQuarantined.Add(probation);
     }
 
@@ -63,14 +74,14 @@ internal sealed class ProbationStore : IProbationStore
     public static void ClearQuarantine(string buildId, IHost host)
     {
         if (new ProbationStore().Read() is { } left && left.Boot != host.BootId && left.BuildId == buildId)
-            Files.Delete(Paths.Probation);
-        Files.Delete(Path.Combine(Paths.Quarantine, FileName(buildId)));
+            Delete();
+        Files.Delete(QuarantinePath(buildId));
         Files.Delete(Paths.SelfChecked);
     }
 
     // The build id comes from a module file, which may contain anything. Only hexadecimal digits go into the file name.
-    private static string FileName(string buildId) =>
-        string.Concat(buildId.Where(char.IsAsciiHexDigit).Take(64)) + ".json";
+    public static string QuarantinePath(string buildId) =>
+        Path.Combine(Paths.Quarantine, string.Concat(buildId.Where(char.IsAsciiHexDigit).Take(64)) + ".json");
 
     private static byte[] ToJson(PatchProbation probation) =>
         JsonSerializer.SerializeToUtf8Bytes(probation, Records.Default.PatchProbation);

@@ -211,6 +211,9 @@ internal static class WorkerUnit
     /// <summary>The end of <see cref="StartedBy"/> if an administrator tries the agent by hand.</summary>
     public const string ByHand = ", with debug-start";
 
+    // The exit code of systemctl for a unit that it does not know.
+    private const int NotInstalled = 5;
+
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(15);
 
     // In a chroot, systemctl starts nothing and reports success. With this variable it fails.
@@ -241,6 +244,9 @@ internal static class WorkerUnit
         NoteStartedBy(by);
         string[] arguments = ["start", "--no-block", Name];
         var answer = Tool.TryRun("systemctl", arguments, s_deadline, s_failInChroot);
+        // The first release ran a transient unit with this name. When that ends, systemd does not look for our file.
+        if (answer.ExitCode == NotInstalled && Tool.TryRun("systemctl", ["daemon-reload"], s_deadline).ExitCode == 0)
+            answer = Tool.TryRun("systemctl", arguments, s_deadline, s_failInChroot);
         if (answer.ExitCode != 0)
             throw Tool.Failed("systemctl", arguments, answer);
     }

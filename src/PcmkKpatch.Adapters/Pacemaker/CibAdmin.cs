@@ -1,5 +1,6 @@
 using System.Security;
 using System.Xml;
+using PcmkKpatch.Core.Compatibility;
 
 namespace PcmkKpatch.Pacemaker;
 
@@ -23,8 +24,8 @@ internal static class CibAdmin
     /// <summary>The name of a hold: a cluster property for all nodes, or a permanent attribute of one node.</summary>
     public const string HoldName = "kpatch-hold";
 
-    // The id of our property set. Ids are unique in the whole CIB, so it must not be one that you may give a resource.
-    private const string SetId = "pcmk-kpatch-properties";
+    /// <summary>The id of our property set. Ids are unique, so it is none that you would give a resource.</summary>
+    public const string SetId = "pcmk-kpatch-properties";
 
     /// <summary>Exit codes of Pacemaker's crm_exit_t, as tried on 2.0.5, 2.1.5 and 3.0.</summary>
     public const int NoSuchObject = 105;
@@ -33,7 +34,8 @@ internal static class CibAdmin
 
     private const string SetPath = $"//crm_config/cluster_property_set[@id='{SetId}'";
     private const string TokenPath = $"{SetPath}]/nvpair[@id='{TokenId}'";
-    private const string RehearsalPath = $"{SetPath}]/nvpair[@id='{RehearsalId}'";
+    private const string OurSets = $"//crm_config/cluster_property_set[@id='{SetId}' or @id='{FirstReleaseSet.Id}'";
+    private const string RehearsalPath = $"{OurSets}]/nvpair[@id='{RehearsalId}'";
 
     /// <summary>Reads the whole CIB.</summary>
     public static CibDocument Query()
@@ -72,8 +74,18 @@ internal static class CibAdmin
         return new Standby(Transient: Read("transient_attributes"), Permanent: Read("node"));
     }
 
-    /// <summary>Reads the token's text. Null if there is no token.</summary>
-    public static string? QueryToken() => QueryValue(TokenPath);
+    /// <summary>Reads the token. Null if there is none.</summary>
+    public static Token? QueryToken()
+    {
+        const string OldSet = $"//crm_config/*[@id='{FirstReleaseSet.Id}' and nvpair[@id='{TokenId}']]";
+        var found = QueryPath($"{TokenPath}] | {OldSet}");
+        return found is [.., { Name: "nvpair" } pair] ? Token.Parse(pair.Required(Name, "value")) : FindToken(found);
+    }
+
+    private static Token? FindToken(IEnumerable<XmlElement> sets) => sets
+        .SelectMany(set => FindPairs(set).Where(pair => pair.GetAttribute("id") == TokenId).Select(pair =>
+            FirstReleaseSet.ParseToken(ReadValue(pair).Text, set.GetAttribute("id") == FirstReleaseSet.Id)))
+        .LastOrDefault();
 
     /// <summary>Reads the text of the requested rehearsal. Null if none is requested.</summary>
     public static string? QueryRehearsal() => QueryValue(RehearsalPath);
@@ -134,7 +146,11 @@ internal static class CibAdmin
         IReadOnlyList<StoredHold> Holds,
         IReadOnlyList<string> Histories,
         IReadOnlyList<string> InOurStandby,
-        IReadOnlyList<Quarantine> Quarantines);
+        IReadOnlyList<Quarantine> Quarantines)
+    {
+        /// <inheritdoc cref="HoldsView.Unreadable"/>
+        public IReadOnlyList<string> Unreadable { get; init; } = [];
+    }
 
     /// <summary>Reads everything that pcmk-kpatch stores in the CIB, with one process.</summary>
     public static Ours QueryOurs()
@@ -142,22 +158,29 @@ internal static class CibAdmin
         const string Holds = $"nvpair[@name='{HoldName}']";
         const string OurStandby = $"nvpair[@name='standby' and @value='{Standby.OurValue}']";
         const string Nodes = $"//nodes/node[instance_attributes/{Holds} or instance_attributes/{OurStandby}]";
-        var found = QueryPath($"//crm_config/cluster_property_set[@id='{SetId}' or {Holds}] | {Nodes}");
-        var values = found.Where(element => element.GetAttribute("id") == SetId)
-            .SelectMany(set => FindPairs(set)).Select(ReadValue).ToList();
+        var found = QueryPath($"{OurSets} or {Holds}] | {Nodes}");
+        var sets = found.Where(element => element.GetAttribute("id") is SetId or FirstReleaseSet.Id).ToList();
+        var values = sets.SelectMany(set => FindPairs(set)).Select(ReadValue).ToList();
         var inOurStandby = found.Where(element => element.Name == "node")
             .Where(node => FindPairs(node, "standby").Any(pair => pair.GetAttribute("value") == Standby.OurValue));
         string? Find(string id) => values.FindLast(value => value.Id == id)?.Text;
         IEnumerable<string> FindAll(string prefix) =>
             values.Where(value => value.Id.StartsWith(prefix, StringComparison.Ordinal)).Select(value => value.Text);
         return new Ours(
-            Find(TokenId) is { } token ? Token.Parse(token) : null,
+            FindToken(sets),
             Find(RehearsalId) is { } request ? RehearsalRequest.Parse(request) : null,
             [.. found.SelectMany(ReadHolds)],
-            [.. FindAll(HistoryPrefix)],
+            [.. FindAll(HistoryPrefix).Select(FirstReleaseWords.TranslateHistory)],
             [.. inOurStandby.Select(node => node.Required(Name, "uname"))],
-            [.. FindAll(QuarantinePrefix).Select(Quarantine.Parse).OfType<Quarantine>()]);
+            [.. FindAll(QuarantinePrefix).Select(Quarantine.Parse).OfType<Quarantine>()])
+        {
+            Unreadable = [.. values.Where(IsUnreadable).Select(value => value.Id)],
+        };
     }
+
+    private static bool IsUnreadable(CibValue value) => value.Id.StartsWith(QuarantinePrefix, StringComparison.Ordinal)
+        ? value.Text != Quarantine.Cleared && Quarantine.Parse(value.Text) is null
+        : value.Id.StartsWith(HistoryPrefix, StringComparison.Ordinal) && NodeHistory.Parse(value.Text) is null;
 
     private static CibValue ReadValue(XmlElement pair) => new(pair.Required(Name, "id"), pair.Required(Name, "value"));
 
@@ -165,7 +188,8 @@ internal static class CibAdmin
     private static IEnumerable<StoredHold> ReadHolds(XmlElement owner)
     {
         var node = owner.Name == "node" ? owner.Required(Name, "uname") : null;
-        return FindPairs(owner, HoldName).Select(ReadValue).Select(value => StoredHold.Of(node, value.Id, value.Text));
+        return FindPairs(owner, HoldName).Select(ReadValue).Where(value => value.Text != FirstReleaseNodes.Guard)
+            .Select(value => StoredHold.Of(node, value.Id, value.Text));
     }
 
     /// <summary>Places a hold on a node, or on all nodes if it is null. It replaces the hold that is there.</summary>

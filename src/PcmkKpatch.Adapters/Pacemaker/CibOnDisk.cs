@@ -25,9 +25,11 @@ internal static class CibOnDisk
         try
         {
             var start = ReadStart();
-            var token = ValueIn(start, CibAdmin.TokenId) is { } text ? Token.Parse(text) : null;
+            var old = FirstReleaseSet.FindIn(start);
+            var text = ValueIn(start, CibAdmin.TokenId);
+            var token = text is null ? null : FirstReleaseSet.ParseToken(text, old.HasToken);
             var request = ValueIn(start, CibAdmin.RehearsalId) is { } words ? RehearsalRequest.Parse(words) : null;
-            return new StoredCib(token, request, InOurStandby(start));
+            return new StoredCib(token, request, InOurStandby(start)) { HasOldProperties = old.HasAny };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ToolFailedException)
         {

@@ -3,7 +3,7 @@ namespace PcmkKpatch.Pacemaker;
 /// <summary>The token in the CIB.</summary>
 internal sealed class CibToken : ITokenStore
 {
-    public Token? Read() => CibAdmin.QueryToken() is { } text ? Token.Parse(text) : null;
+    public Token? Read() => CibAdmin.QueryToken();
 
     public bool Swap(Token? from, Token? to) => Swap(from, to, null);
 
@@ -13,15 +13,18 @@ internal sealed class CibToken : ITokenStore
 
     private static bool Swap(Token? from, Token? to, CibValue? history)
     {
+        bool TrySwap() => from?.FirstReleaseText is not null && to is not null
+            ? FirstReleaseSet.SwapToken(from, to, history)
+            : CibAdmin.SwapToken(from?.Text, to?.Text, history);
         try
         {
-            return CibAdmin.SwapToken(from?.Text, to?.Text, history);
+            return TrySwap();
         }
         catch (ToolFailedException)
         {
             // The change may have been made although its answer was lost. The same change again is harmless. If it
             // finds another token, that token shows whether the first change was made.
-            return CibAdmin.SwapToken(from?.Text, to?.Text, history) || CibAdmin.QueryToken() == to?.Text;
+            return TrySwap() || CibAdmin.QueryToken()?.Text == to?.Text;
         }
     }
 }
@@ -36,7 +39,9 @@ internal static class CibHistory
         if (runs.Count == 0)
             return;
         var text = NodeHistory.Text(node, runs);
-        if (!CibAdmin.QueryOurs().Histories.Contains(text))
+        // The history moves to today's property set together with the token.
+        var ours = CibAdmin.QueryOurs();
+        if (ours.Token?.FirstReleaseText is null && !ours.Histories.Contains(text))
             CibAdmin.Put(new CibValue(IdOf(node), text));
     }
 
@@ -69,7 +74,10 @@ internal sealed class CibHolds : IHoldStore
     public HoldsView ReadAll()
     {
         var ours = CibAdmin.QueryOurs();
-        return new HoldsView([.. ours.Holds.Select(stored => stored.Hold)], ours.Quarantines);
+        return new HoldsView([.. ours.Holds.Select(stored => stored.Hold)], ours.Quarantines)
+        {
+            Unreadable = ours.Unreadable,
+        };
     }
 
     public IReadOnlyCollection<string> ReadLastKnownQuarantines() =>
@@ -88,11 +96,15 @@ internal sealed class CibHolds : IHoldStore
     public static void Place(Hold hold)
     {
         CibAdmin.UpdateHold(hold.Node, hold.Text);
-        if (!ReadStored().Any(stored => stored.Node == hold.Node && stored.Hold == hold))
+        var all = ReadStored();
+        if (!all.Any(stored => stored.Node == hold.Node && stored.Hold == hold))
         {
             throw new ToolFailedException(
                 "crm_attribute", null, $"the hold was not found in the CIB afterwards: {TryAgain}");
         }
+
+        if (hold.Node is null && all.Any(stored => stored.Id == FirstReleaseSet.HoldId))
+            CibAdmin.Delete(FirstReleaseSet.HoldId);
     }
 
     /// <summary>Deletes the holds on a node, or those on all nodes if it is null.</summary>
@@ -136,6 +148,10 @@ internal sealed class CibQuarantines(IHost host) : IQuarantineRecords
 
     public string? ReadStored(Quarantine crash) => CibOnDisk.ReadValue(IdOf(crash));
 
+    /// <summary>The cluster has a value for this crash, even if you have cleared it.</summary>
+    public bool IsPublished(PatchProbation own) => CibAdmin.Has(
+        $"//crm_config/*/nvpair[@id='{IdOf(new Quarantine(host.Node, own.Boot, own.Patch, own.BuildId, default))}']");
+
     public void Publish(Quarantine crash) => Create(crash);
 
     public static void Create(Quarantine crash) => CibAdmin.Create(new CibValue(IdOf(crash), crash.Text));
@@ -155,7 +171,7 @@ internal sealed class CibQuarantines(IHost host) : IQuarantineRecords
         CibAdmin.Delete(IdOf(crash));
     }
 
-    private static string IdOf(Quarantine quarantine) =>
+    public static string IdOf(Quarantine quarantine) =>
         CibAdmin.QuarantinePrefix + CibHistory.XmlName($"{quarantine.Build}-{quarantine.Boot}");
 }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using PcmkKpatch.Core.Compatibility;
 
 namespace PcmkKpatch.Pacemaker;
 
@@ -98,7 +99,7 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
 
     /// <summary>Combines what the tools said.</summary>
     public static ClusterView View(CrmMon mon, string localNode, bool quorumByMembership, bool isDcIdle) =>
-        new ClusterView
+        FirstReleaseWords.Translate(new ClusterView
         {
             LocalNode = localNode,
             Dc = mon.Dc,
@@ -110,16 +111,18 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
             IsDcIdle = isDcIdle,
             Nodes = mon.Nodes,
             Resources = mon.Resources,
-        }.WithoutOldAttributes();
+        }).WithoutOldAttributes();
 
     public IReadOnlyDictionary<string, string> ReadVersions() => NodeAttributes.Read(AttributeNames.Product);
 
-    public Standby ReadStandby() => CibAdmin.QueryStandby(node());
+    public Standby ReadStandby() => FirstReleaseStandby.AddTo(CibAdmin.QueryStandby(node()), node());
 
     public void SetStandby() => ChangeStandby("--update", Standby.OurValue);
 
     public void ClearStandby()
     {
+        if (FirstReleaseStandby.Clear(node()))
+            return;
         // If there are two such attributes, crm_attribute deletes neither. Since 2.1.5 it exits with 0 all the same:
         // cib__delete_node_attr() in lib/cib/cib_attrs.c.
         var output = ChangeStandby("--delete");

@@ -41,10 +41,12 @@ internal static partial class XmlText
 
     /// <summary>Loads a document that is small enough to keep in memory.</summary>
     /// <exception cref="ToolFailedException">The document is malformed.</exception>
-    public static XmlDocument Load(string tool, TextReader xml)
+    public static XmlDocument Load(string tool, TextReader xml, bool keepsComments = false)
     {
         var document = new XmlDocument { XmlResolver = null };
-        Parse(tool, xml, document.Load);
+        var settings = s_settings.Clone();
+        settings.IgnoreComments = !keepsComments;
+        Parse(tool, xml, document.Load, settings);
         return document;
     }
 
@@ -109,11 +111,11 @@ internal static partial class XmlText
     private static ToolFailedException Without(string tool, string element, string what) =>
         new(tool, null, $"its output has a {element} without {what}");
 
-    private static void Parse(string tool, TextReader xml, Action<XmlReader> read)
+    private static void Parse(string tool, TextReader xml, Action<XmlReader> read, XmlReaderSettings? settings = null)
     {
         try
         {
-            using var reader = XmlReader.Create(xml, s_settings);
+            using var reader = XmlReader.Create(xml, settings ?? s_settings);
             read(reader);
         }
         catch (XmlException e)

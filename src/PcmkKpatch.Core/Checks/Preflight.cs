@@ -14,6 +14,7 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
         new(Scope.ThisNode, Stage.Acquire, on => ScheduleChecks.CheckRecords(on.Ports.Journal.FindUnreadable())),
         new(Scope.Patch, Stage.Acquire, on => on.CheckRetryDelay()),
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckHolds()),
+        new(Scope.Cluster, Stage.Acquire, on => on.IsRehearsal ? [] : ScheduleChecks.CheckProperties(on.Holds)),
 
         // May this node load the patch?
         new(Scope.Patch, Always, on => PatchChecks.Check(on.Patch!, on.Kernel, on.Ports.Probation.ReadQuarantined())),
@@ -38,6 +39,7 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
         // Is it this node's turn?
         new(Scope.Cluster, Stage.Acquire, on => on.CheckToken()),
         new(Scope.Cluster, Always, on => ClusterChecks.Check(on.Cluster)),
+        new(Scope.Cluster, Stage.Acquire, on => Compatibility.FirstReleaseNodes.Check(on.Token, on.Cluster)),
         new(Scope.Cluster, Stage.Acquire, on => AgentChecks.CheckStarted(on.Cluster)),
         new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckParameterNames()),
         new(Scope.ThisNode, Stage.Acquire, on => on.CheckStandby()),

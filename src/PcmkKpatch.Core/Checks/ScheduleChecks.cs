@@ -43,6 +43,10 @@ public static class ScheduleChecks
     public static IEnumerable<Issue> CheckRecords(string? unreadable) =>
         unreadable is null ? [] : [Catalogue.ScheduleRecordUnknown.With(unreadable)];
 
+    /// <summary>A property that cannot be read may say that the patch has crashed a node.</summary>
+    public static IEnumerable<Issue> CheckProperties(HoldsView stored) =>
+        stored.Unreadable.Select(name => Catalogue.RecordUnreadable.With(name));
+
     /// <summary>The parameters window and blackout.</summary>
     /// <param name="timetable">When runs may start.</param>
     /// <param name="estimate">How long a run may take.</param>

@@ -15,7 +15,7 @@ public sealed record Quarantine(string Node, string Boot, string Patch, string B
     public string Text => $"node={CibText.Escape(Node)} boot={CibText.Escape(Boot)} patch={CibText.Escape(Patch)} "
         + $"build={CibText.Escape(Build)} since={CibText.Of(Since)}";
 
-    /// <summary>Reads a quarantine. Null if it was cleared.</summary>
+    /// <summary>Reads a quarantine. Null if it was cleared, or if it cannot be read.</summary>
     public static Quarantine? Parse(string text)
     {
         var words = new CibWords(text.Split(' '));
@@ -28,4 +28,8 @@ public sealed record Quarantine(string Node, string Boot, string Patch, string B
 
 /// <param name="OfNodes">All holds, including those that are over.</param>
 /// <param name="OfPatches">The patches that no node loads.</param>
-public sealed record HoldsView(IReadOnlyList<Hold> OfNodes, IReadOnlyList<Quarantine> OfPatches);
+public sealed record HoldsView(IReadOnlyList<Hold> OfNodes, IReadOnlyList<Quarantine> OfPatches)
+{
+    /// <summary>The names of the quarantines and histories that this version cannot read.</summary>
+    public IReadOnlyList<string> Unreadable { get; init; } = [];
+}

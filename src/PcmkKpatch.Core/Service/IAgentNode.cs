@@ -18,6 +18,9 @@ public interface IAgentNode
     /// <summary>A run has not ended, or its journal is damaged.</summary>
     bool HasJournal { get; }
 
+    /// <summary>An older version has left files, which a worker must convert.</summary>
+    bool HasOldFiles { get; }
+
     /// <summary>Since the agent was started, or got other parameters.</summary>
     TimeSpan TimeSinceStart { get; }
 

@@ -5,7 +5,11 @@ public sealed record WorkerPorts(
     IWorkerProcess Process, IPublisher Publisher, IQuarantineRecords Quarantines, INotifier Notifier, IWorkerLog Log);
 
 /// <summary>What the agent and a waiting worker read of the CIB on this node's disk. It may be outdated.</summary>
-public sealed record StoredCib(Token? Token, RehearsalRequest? Rehearsal, IReadOnlyList<string> InOurStandby);
+public sealed record StoredCib(Token? Token, RehearsalRequest? Rehearsal, IReadOnlyList<string> InOurStandby)
+{
+    /// <summary>It has properties of an older version, which a worker must convert.</summary>
+    public bool HasOldProperties { get; init; }
+}
 
 /// <summary>The worker's process, and systemd around it.</summary>
 public interface IWorkerProcess

@@ -8,6 +8,7 @@ internal static class WorkerStart
     public static bool IsNeeded(IAgentNode node, MonitorView seen) =>
         // A run has not ended.
         node.HasJournal
+        || node.HasOldFiles || seen.Cib.HasOldProperties
         || seen.Due.Count > 0
         // Only the worker asks dnf, because that takes longer than an operation may.
         || (Parameters.IsPackage(seen.Policy.Patch) && node.IsPackageQueryDue(seen.Kernel.Release))

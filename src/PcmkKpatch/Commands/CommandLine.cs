@@ -71,6 +71,7 @@ internal static class CommandLine
         KeepOffCommand.Define(services),
         EndProbationCommand.Define(services),
         RestorePatchCommand.Define(services),
+        MigrateCommand.Define(services),
         SelfCheckCommand.Define(services),
         new Subcommand(CommandGroup.Internal, "run", "the worker", [], _ => services.RunWorker())
         {

@@ -16,7 +16,7 @@ internal static class QuarantineCommand
         };
     }
 
-    private static int Execute(IHost host, bool clears)
+    private static int Execute(ThisHost host, bool clears)
     {
         if (clears && OperatorAction.WhyNotHere() is { } why)
             return Terminal.Refuse(why);
@@ -24,7 +24,8 @@ internal static class QuarantineCommand
         // This node may have records that you have cleared on another one.
         if (clears)
             CrashRecords.Update(records, host, DateTimeOffset.UtcNow);
-        var quarantines = CibAdmin.QueryOurs().Quarantines;
+        var ours = CibAdmin.QueryOurs();
+        var quarantines = ours.Quarantines;
         foreach (var one in quarantines)
         {
             if (clears)
@@ -34,12 +35,22 @@ internal static class QuarantineCommand
         }
 
         var patches = string.Join(", ", quarantines.Select(one => one.Patch).Distinct());
-        if (quarantines.Count == 0)
-            Terminal.Print("no patch is quarantined");
-        else if (clears)
+        if (clears && quarantines.Count > 0)
             OperatorAction.Announce(host, Event.QuarantineCleared, $"can be loaded again: {patches}");
+        var unpublished = records.ReadOwn().Where(own => !quarantines.Any(one => one.Build == own.BuildId))
+            .Where(own => !records.IsPublished(own)).ToList();
+        foreach (var own in unpublished)
+            Terminal.Print($"{own.Patch} (build {own.BuildId}): {host.Node} crashed with it, not published yet");
+        if (FindUnreadable(ours) is { } issue)
+            return Terminal.Refuse(NodeState.JoinRemedy(issue.Why, issue.Remedy));
+        if (quarantines.Count + unpublished.Count == 0)
+            Terminal.Print("no patch is quarantined");
         return Exit.NothingToDo;
     }
+
+    private static Issue? FindUnreadable(CibAdmin.Ours ours) => ours.Unreadable
+        .Where(name => name.StartsWith(CibAdmin.QuarantinePrefix, StringComparison.Ordinal))
+        .Select(name => Catalogue.RecordUnreadable.With(name)).FirstOrDefault();
 }
 
 /// <summary>
@@ -61,7 +72,7 @@ internal static class EndProbationCommand
     {
         if (new ProbationStore().Read() is { } probation && probation.Boot == host.BootId
             && (probation.EndsAt is not null || !(File.Exists(Paths.Journal) || WorkerLock.IsHeld())))
-            Files.Delete(Paths.Probation);
+            ProbationStore.Delete();
         return Exit.NothingToDo;
     }
 }

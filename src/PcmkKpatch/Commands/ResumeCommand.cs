@@ -60,6 +60,8 @@ internal sealed class ResumeCommand(ICluster cluster, ITokenStore tokens, IHost 
                 Terminal.Print($"To remove the hold: {HoldCommand.HowToClear(hold.Node)}");
             }
 
+            if (ours.Token?.FirstReleaseText is not null)
+                Terminal.Print("No run starts before pcmk-kpatch is upgraded on all nodes. See: pcmk-kpatch status");
             if (ours.Quarantines.Count > 0)
                 Terminal.Print("No node loads a patch that crashed a node. To see them: pcmk-kpatch quarantine");
         }

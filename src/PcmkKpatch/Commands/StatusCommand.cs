@@ -57,6 +57,8 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
         var (cluster, here) = (query.Cluster, query.Here);
         var view = cluster.View;
         var advice = query.Explain();
+        var stored = query.FindStoredProblems().Where(problem => problem != advice)
+            .Select(problem => NodeState.JoinRemedy(problem.Summary, problem.WhatToDo!));
         return new StatusReport
         {
             LocalNode = view.LocalNode,
@@ -70,7 +72,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             WorkerStuck = here.Stuck?.Why,
             JournalDamaged = here.Journal.Damaged,
             Quarantined = [.. cluster.Quarantines.Select(one => one.Patch).Distinct()],
-            Warnings = [.. Warnings(query.Wanted, kernel.Release, view)],
+            Warnings = [.. stored, .. Warnings(query.Wanted, kernel.Release, view)],
             Summary = advice.Summary,
             WhatToDo = advice.WhatToDo,
             Nodes = [.. view.Nodes.Select(node => Node(node, view.LocalNode, kernel))],

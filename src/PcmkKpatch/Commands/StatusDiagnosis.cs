@@ -23,8 +23,8 @@ internal sealed class StatusDiagnosis(StatusQuery query)
 
     public Advice Explain() =>
         AboutOutage() ?? AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
-            ?? AboutThisNode() ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutBlockedNode() ?? AboutPostponedRun()
-            ?? Idle();
+            ?? query.FindStoredProblems().FirstOrDefault() ?? AboutThisNode() ?? AboutOtherNodes() ?? AboutQuarantine()
+            ?? AboutBlockedNode() ?? AboutPostponedRun() ?? Idle();
 
     // A parked node has a text of its own, which also says why it is parked.
     private Advice? AboutOutage()

@@ -1,9 +1,14 @@
+using PcmkKpatch.Core.Compatibility;
+
 namespace PcmkKpatch.Commands;
 
 /// <summary>What this node and the cluster say about the rollout in one moment.</summary>
 /// <param name="Wanted">The parameters of the agent; null if it is not started here.</param>
 internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy? Wanted)
 {
+    private const string HowToFixPatchRecord = "if a newer pcmk-kpatch wrote the file, upgrade this node. Otherwise "
+        + "find out which patch has crashed this node, remove that patch, and delete the file";
+
     /// <summary>Starts to ask. The returned function waits for the cluster's answer.</summary>
     public static Func<StatusQuery> Begin(IHost host)
     {
@@ -30,6 +35,20 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     /// <summary>The token was taken longer ago than any run takes.</summary>
     public bool TokenIsOld => Cluster.Token is { } token && Policy.IsOverdue(token, DateTimeOffset.UtcNow);
 
+    /// <summary>No run starts, because a record cannot be read, or because the upgrade is not complete.</summary>
+    public IEnumerable<Advice> FindStoredProblems()
+    {
+        if (Here.UnreadablePatch is { } why)
+            yield return new($"no run starts on {Cluster.View.LocalNode}: {why}", HowToFixPatchRecord);
+        var holds = Cluster.Holds.Where(stored => stored.Hold.IsUnreadable);
+        var issues = ScheduleChecks.CheckRecords(Here.UnreadableRun)
+            .Concat(Cluster.Unreadable.Select(name => Catalogue.RecordUnreadable.With(name)))
+            .Concat(holds.Select(stored => Catalogue.ScheduleHoldUnknown.With(stored.Hold.Text)))
+            .Concat(FirstReleaseNodes.Check(Cluster.Token, Cluster.View));
+        foreach (var issue in issues)
+            yield return new(issue.ToString(), issue.Remedy);
+    }
+
     public Advice Explain() => new StatusDiagnosis(this).Explain();
 }
 
@@ -42,12 +61,25 @@ internal sealed record LocalState(
     StuckWorker? Stuck,
     string? ActionRequired)
 {
+    /// <summary>Why a probation or a quarantine on this node cannot be read, or null.</summary>
+    public string? UnreadablePatch { get; init; }
+
+    /// <summary>Why the record of a run that has ended cannot be read, or null.</summary>
+    public string? UnreadableRun { get; init; }
+
     public static LocalState Read()
     {
         var journal = JournalFile.OfThisNode.Read();
         var isAlive = WorkerLock.IsHeld();
         var stuck = isAlive ? Heartbeat.FindStuckWorker() : null;
-        return new LocalState(journal, isAlive, stuck, ActionRequiredFile.Read());
+        return new LocalState(journal, isAlive, stuck, ActionRequiredFile.Read())
+        {
+            UnreadablePatch = FactReader.Try(new ProbationStore().Read).Unknown
+                ?? FactReader.Try(ProbationStore.List).Unknown,
+            UnreadableRun = FactReader.Try(JournalFile.OfThisNode.FindUnreadable).IsKnown(out var why, out var error)
+                ? why
+                : error,
+        };
     }
 }
 
@@ -91,6 +123,7 @@ internal sealed record ClusterQuery(
             {
                 InOurStandby = records.InOurStandby,
                 Quarantines = records.Quarantines,
+                Unreadable = records.Unreadable,
                 Policy = configured.OrNull()?.Policy.OrNull(),
                 AgentIssue = FindAgentIssue(configured, view),
             };
@@ -102,6 +135,9 @@ internal sealed record ClusterQuery(
 
     /// <summary>The patches that no node loads.</summary>
     public IReadOnlyList<Quarantine> Quarantines { get; init; } = [];
+
+    /// <inheritdoc cref="HoldsView.Unreadable"/>
+    public IReadOnlyList<string> Unreadable { get; init; } = [];
 
     /// <summary>The agent's parameters, also if it is stopped on this node. Null if they are unknown.</summary>
     public Policy? Policy { get; init; }

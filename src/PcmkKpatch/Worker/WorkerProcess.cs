@@ -1,7 +1,8 @@
 namespace PcmkKpatch.Worker;
 
 /// <summary>This process as a systemd service, and the files in /run through which it talks to the agent.</summary>
-internal sealed class WorkerProcess(NodePorts ports, Func<PacemakerForecast> beginForecast) : IWorkerProcess, INotifier
+internal sealed class WorkerProcess(NodePorts ports, Func<PacemakerForecast> beginForecast, FirstReleaseUpgrade upgrade)
+    : IWorkerProcess, INotifier
 {
     public Moment Now => new(DateTimeOffset.UtcNow, TimeSpan.FromMilliseconds(Environment.TickCount64));
 
@@ -17,6 +18,7 @@ internal sealed class WorkerProcess(NodePorts ports, Func<PacemakerForecast> beg
     // All checks of a step share one forecast. The next step sees the cluster as it is then.
     public StepResult Tick()
     {
+        upgrade.Continue();
         using var forecast = beginForecast();
         return new RolloutWorker(ports with { Forecast = forecast }, ThisHost.Now).Tick();
     }

@@ -9,6 +9,11 @@ public sealed class ScheduleChecksTests
     private static readonly TimeSpan s_delay = Parameters.Defaults.RetryDelay;
 
     [Test]
+    public void a_property_that_cannot_be_read_prevents_a_run() => ScheduleChecks
+        .CheckProperties(new HoldsView([], []) { Unreadable = ["pcmk-kpatch-quarantine-abc1-b"] })
+        .Expect("record.unreadable");
+
+    [Test]
     public void only_a_refusal_or_a_failed_drain_delays_the_next_run([Values] Verdict verdict) =>
         Assert.That(
             Delay(Last(verdict), TimeSpan.Zero)?.Id,

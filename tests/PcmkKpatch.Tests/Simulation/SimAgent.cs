@@ -27,6 +27,9 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
     /// <summary>The last answer of dnf is old.</summary>
     public bool IsPackageQueryDue { get; set; }
 
+    /// <summary>An older version has left files.</summary>
+    public bool HasOldFiles { get; set; }
+
     IHost IAgentNode.Host => _ports;
 
     DateTimeOffset IAgentNode.Now => world.MomentOn(node).Wall;

@@ -31,6 +31,18 @@ public sealed class AgentCycleTests
     }
 
     [Test]
+    public void the_worker_is_started_for_the_files_of_an_older_version()
+    {
+        var story = AtRest();
+        var life = story.A.Worker.Life;
+
+        story.A.Agent.HasOldFiles = true;
+        story.World.Run(Timing.Monitor);
+
+        Assert.That(story.A.Worker.Life, Is.GreaterThan(life));
+    }
+
+    [Test]
     public void the_worker_tells_you_of_a_patch_that_cannot_be_used()
     {
         var story = AtRest();

@@ -1,0 +1,26 @@
+namespace PcmkKpatch.Core;
+
+public static partial class Catalogue
+{
+    // What another version has stored
+
+    public static readonly IssueKind UpgradeNodesLeft = new(
+        "upgrade.nodes-left",
+        "no run starts, because an older pcmk-kpatch still runs on {nodes}. A run in progress finishes",
+        "upgrade pcmk-kpatch there. The rollout then continues by itself, unless it is halted")
+    { EndsForAllNodes = true };
+
+    public static readonly IssueKind UpgradeTokenOld = new(
+        "upgrade.token-old",
+        "no run starts, because the token still has the format of an older pcmk-kpatch",
+        "bring all nodes online, and let the run in progress end. The agent then converts the token. If it does not, "
+            + "see why: journalctl -u pcmk-kpatch-run")
+    { EndsForAllNodes = true };
+
+    public static readonly IssueKind RecordUnreadable = new(
+        "record.unreadable",
+        "no run starts, because the cluster property {name} is damaged, or a newer pcmk-kpatch wrote it",
+        "if another node runs a newer pcmk-kpatch, upgrade this node. Otherwise look at the property, then delete it: "
+            + "crm_attribute --type crm_config --name {name} --delete")
+    { ActionRequired = true, EndsForAllNodes = true };
+}

@@ -1,0 +1,149 @@
+using PcmkKpatch.ToolTests.Support;
+using static PcmkKpatch.ToolTests.Compatibility.FirstReleaseSamples;
+
+namespace PcmkKpatch.ToolTests.Compatibility;
+
+/// <summary>The properties of the first release, with the real cibadmin.</summary>
+internal sealed class FirstReleaseSetTests
+{
+    private const string History = "pcmk-kpatch-history-node2";
+    private readonly CibToken _tokens = new();
+    private CibFile _cib = null!;
+
+    [SetUp]
+    public void Begin() => _cib = new CibFile();
+
+    [TearDown]
+    public void End() => _cib.Dispose();
+
+    [TestCase("token free", TokenState.Free)]
+    [TestCase("token free after a failure", TokenState.Free)]
+    [TestCase("token held", TokenState.Held)]
+    [TestCase("token held to rehearse", TokenState.Held)]
+    [TestCase("token parked", TokenState.Parked)]
+    [TestCase("token halted", TokenState.Halted)]
+    public void every_reader_finds_the_token(string name, TokenState state)
+    {
+        AddSet(Text(name));
+
+        Assert.That((_tokens.Read()!.State, _tokens.Read()!.FirstReleaseText), Is.EqualTo((state, Text(name))));
+        Assert.That(CibAdmin.QueryOurs().Token, Is.EqualTo(_tokens.Read()));
+        Assert.That(FirstReleaseSet.FindIn(File.ReadAllBytes(_cib.Path)), Is.EqualTo((true, true)));
+    }
+
+    [Test]
+    public void the_token_is_changed_in_its_old_format_and_only_if_it_is_unchanged()
+    {
+        AddSet(Text("token halted"));
+        var halted = _tokens.Read()!;
+
+        Assert.That(_tokens.Swap(halted, Token.FreeFor("n2")), Is.True);
+        Assert.That(_tokens.Swap(halted, Token.Held("n1", "r", "b", default)), Is.False);
+
+        Assert.That((_cib.Token, SetOf(CibAdmin.TokenId)), Is.EqualTo(("free", FirstReleaseSet.Id)));
+    }
+
+    [Test]
+    public void an_unreadable_token_is_never_changed()
+    {
+        AddSet("x' or @id!='");
+
+        Assert.That(() => _tokens.Swap(_tokens.Read(), Token.Free), Throws.InstanceOf<ToolFailedException>());
+        Assert.That(_cib.Token, Is.EqualTo("x' or @id!='"));
+    }
+
+    [Test]
+    public void the_guard_is_only_placed_beside_the_old_token_and_is_no_hold_for_us()
+    {
+        FirstReleaseSet.PlaceGuard();
+        Assert.That(FirstReleaseSet.Read().HasGuard, Is.False);
+
+        AddSet("free");
+        FirstReleaseSet.PlaceGuard();
+        FirstReleaseSet.PlaceGuard();
+
+        Assert.That(FirstReleaseSet.Read().HasGuard, Is.True);
+        Assert.That(CibHolds.Clear(null).Single().Hold.Text, Is.EqualTo(Text("kpatch-hold all and node")));
+        Assert.That(FirstReleaseSet.Read().HasGuard, Is.True);
+        _cib.AssertValid();
+    }
+
+    [Test]
+    public void the_move_keeps_everything([Values] bool hasNewSet)
+    {
+        AddSet(Text("token halted"));
+        _cib.Replace("<crm_config>", "<crm_config><!-- yours -->");
+        if (hasNewSet)
+            CibQuarantines.Create(new Quarantine("n2", "b", "p", "abc1", DateTimeOffset.UnixEpoch));
+        FirstReleaseSet.PlaceGuard();
+        var before = CibAdmin.QueryOurs();
+
+        Assert.That(FirstReleaseSet.Read().Move(), Is.True);
+
+        var after = CibAdmin.QueryOurs();
+        Assert.That(after.Token, Is.EqualTo(before.Token! with { FirstReleaseText = null }));
+        Assert.That(after.Token!.Reason, Does.EndWith("reboot node2"));
+        Assert.That(after.Rehearsal!.Id, Is.EqualTo("e90bc5b9c23e").And.EqualTo(before.Rehearsal!.Id));
+        Assert.That(after.Holds, Has.Count.EqualTo(1).And.EqualTo(before.Holds));
+        Assert.That(after.Quarantines, Is.EqualTo(before.Quarantines));
+        Assert.That(after.Histories, Is.EqualTo(before.Histories));
+        Assert.That(NodeHistory.Parse(_cib.Value(History)!)!.Runs[0].Verdict, Is.EqualTo("load-refused"));
+        Assert.That(SetOf(History), Is.EqualTo(CibAdmin.SetId));
+        Assert.That(_cib.Text, Does.Contain("<!-- yours -->").And.Contain("\"trio\"").And.Not.Contain("-upgrade"));
+        Assert.That(FirstReleaseSet.FindIn(File.ReadAllBytes(_cib.Path)), Is.EqualTo((false, false)));
+        Assert.That(_tokens.Swap(after.Token, Token.Free), Is.True);
+        _cib.AssertValid();
+    }
+
+    [Test]
+    public void nothing_moves_if_the_configuration_has_changed_meanwhile()
+    {
+        AddSet("free");
+        var properties = FirstReleaseSet.Read();
+        CibHolds.Place(Hold.Of("n2", null, "firmware", "anna"));
+        var before = _cib.Text;
+
+        Assert.That(properties.Move(), Is.False);
+        Assert.That(_cib.Text, Is.EqualTo(before));
+    }
+
+    [Test]
+    public void a_new_hold_replaces_the_old_one()
+    {
+        AddSet("free");
+        var hold = Hold.Of(null, null, "audit", "anna");
+
+        CibHolds.Place(hold);
+
+        Assert.That(CibHolds.ReadStored().Single().Hold, Is.EqualTo(hold));
+    }
+
+    [Test]
+    public void an_old_request_for_a_rehearsal_can_be_cancelled()
+    {
+        AddSet("free");
+
+        CibRehearsals.Delete(CibRehearsals.ReadRequest()!);
+
+        Assert.That(_cib.Value(CibAdmin.RehearsalId), Is.Null);
+    }
+
+    [Test]
+    public void a_run_that_ends_writes_its_history_beside_the_old_token()
+    {
+        AddSet(Text("token held"));
+
+        var isSwapped = FirstReleaseSet.SwapToken(_tokens.Read()!, Token.Free, new CibValue(History, "history v1"));
+
+        Assert.That((isSwapped, _cib.Token, _cib.Value(History)), Is.EqualTo((true, "free", "history v1")));
+    }
+
+    private void AddSet(string token) => _cib.Add("configuration/crm_config", Set(
+        (CibAdmin.TokenId, token),
+        (CibAdmin.HoldName, Text("kpatch-hold all and node")),
+        (CibAdmin.RehearsalId, Text("pcmk-kpatch-rehearsal wished")),
+        (History, Text($"{History} failed"))));
+
+    private string SetOf(string id) => (string)_cib.Xml.Descendants("nvpair")
+        .Single(pair => (string?)pair.Attribute("id") == id).Parent!.Attribute("id")!;
+}
