@@ -90,7 +90,7 @@ FILL = sed -e 's:@VERSION@:$(VERSION):g; s:@RELEASED@:$(RELEASED):g; s:@sbindir@
 # True if this installs into the running machine, and systemd runs there.
 LIVE = [ -z "$(DESTDIR)" ] && [ -d /run/systemd/system ]
 # Empty if it was installed before. An upgrade must neither enable a unit that you disabled, nor touch the cluster.
-IS_NEW := $(if $(wildcard $(DESTDIR)$(unitdir)/pcmk-kpatch-run.service),,yes)
+IS_NEW := $(if $(wildcard $(addprefix $(DESTDIR)$(unitdir)/pcmk-kpatch-,run.service resume.service)),,yes)
 
 out/ocf_pcmk_kpatch.7: $(PRODUCT) rpm/metadata-to-man rpm/pcmk-kpatch.spec
 	out/pcmk-kpatch-agent meta-data | rpm/metadata-to-man $(RELEASED) >$@
@@ -120,8 +120,10 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 	install -m 644 docs/*.* $(DESTDIR)$(sharedir)/docs/
 	install -m 644 LICENSE docs/licenses.md $(BINARIES)/$(NOTICES) $(DESTDIR)$(licensedir)/
 	@# Older versions installed these. They go last, because an old agent that has just started may still load the library.
-	rm -rf $(DESTDIR)$(sharedir)/docs/dev $(DESTDIR)$(libexecdir)/pcmk-kpatch/libMonoPosixHelper.so
+	rm -rf $(DESTDIR)$(sharedir)/docs/dev $(DESTDIR)$(libexecdir)/pcmk-kpatch/libMonoPosixHelper.so \
+	    $(DESTDIR)$(unitdir)/pcmk-kpatch-resume.service $(DESTDIR)$(prefix)/share/selinux/packages/pcmk-kpatch
 	@if $(LIVE); then systemctl daemon-reload && journalctl --update-catalog; fi
+	@if [ -z "$(DESTDIR)" ]; then $(libexecdir)/pcmk-kpatch/after-upgrade; fi
 	$(if $(IS_NEW),@if $(LIVE); then systemctl preset pcmk-kpatch-run.service && \
 	    { $(libexecdir)/pcmk-kpatch/pcmk-kpatch keep-off --lift || :; }; fi)
 

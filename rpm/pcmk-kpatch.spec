@@ -66,6 +66,8 @@ Recommends:     kpatch
 # patch=package
 Recommends:     dnf
 Recommends:     cpio
+# The first release had this package. It requires exactly its own version, so it would prevent the upgrade.
+Obsoletes:      %{name}-selinux < 0.2.0
 
 %description
 A resource agent for Pacemaker, ocf:pcmk:kpatch, and its command line tool.
@@ -128,8 +130,9 @@ fi
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || :
 fi
+%{_libexecdir}/%{name}/after-upgrade || :
 if [ "$1" -eq 1 ]; then
-    # If the package was removed here before, the agent is still kept off. An upgrade must not touch the cluster.
+    # If the package was removed here before, the agent is still kept off. An upgrade leaves that as it is.
     %{_libexecdir}/%{name}/%{name} keep-off --lift || :
 fi
 
@@ -159,6 +162,7 @@ fi
 %dir %{_libexecdir}/%{name}
 %{_libexecdir}/%{name}/pcmk-kpatch
 %{_libexecdir}/%{name}/pcmk-kpatch-agent
+%{_libexecdir}/%{name}/after-upgrade
 %{_libexecdir}/%{name}/before-removal
 %{_sbindir}/pcmk-kpatch
 %dir %{ocfdir}/pcmk

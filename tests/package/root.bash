@@ -59,3 +59,17 @@ print(ensure_tree(tree, lambda text: print(text, file=sys.stderr)))' "$1") || re
     mkdir "$root/repo"
     mount --bind "$scratch/repo" "$root/repo"
 }
+
+# The first release had another unit, and the file "since".
+as_after_first_release()
+{
+    mkdir -p "$root/etc/systemd/system/multi-user.target.wants"
+    ln -s /usr/lib/systemd/system/pcmk-kpatch-resume.service "$root/etc/systemd/system/multi-user.target.wants/"
+    echo 'kernel 2026-01-31T22:15:00Z 6.1.0' >"$root/var/lib/pcmk-kpatch/since"
+}
+
+first_release_is_adopted()
+{
+    [ ! -L "$root/etc/systemd/system/multi-user.target.wants/pcmk-kpatch-resume.service" ] \
+        && cmp "$root"/var/lib/pcmk-kpatch/{first-release/since,first-seen}
+}
