@@ -38,7 +38,7 @@ SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
 
-.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden soak pairs replay transcripts reliability reference demo lint format bench bench-product bench-plan bench-status bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
+.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs replay transcripts reliability reference demo lint format bench bench-product bench-plan bench-status bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-19s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -196,6 +196,9 @@ remove-labs: ## remove all files that the demo and the tests left on this machin
 
 capture-golden: ## update the outputs of crm_mon, cibadmin and crm_simulate of each release that the parsers' tests use; check them with git diff
 	@tests/inside tools tests/lab/capture-golden
+
+capture-release: ## record what the released COMMIT stores; from then on, the tests open these samples and upgrade from it
+	@tests/inside tools tests/lab/capture-release $(COMMIT)
 
 SIMULATION := dotnet run --project tests/PcmkKpatch.Tests -c Release -- --filter
 
