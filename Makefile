@@ -38,7 +38,7 @@ SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
 
-.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs replay transcripts reliability reference demo lint format bench bench-product bench-plan bench-status bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
+.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs replay transcripts reliability reference formats demo lint format bench bench-product bench-plan bench-status bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-19s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -216,6 +216,9 @@ transcripts: ## update the transcripts of the simulated stories; check them with
 
 reference: ## write docs/reference.md from the code
 	PCMK_KPATCH_REFRESH=1 dotnet run --project tests/PcmkKpatch.ToolTests -c Release -- --filter FullyQualifiedName~ReferenceTests
+
+formats: can-run-tools ## write the sample of each stored format that has a new number; never changes a sample
+	@PCMK_KPATCH_REFRESH=1 tests/inside tools dotnet run --project tests/PcmkKpatch.ToolTests -c Release -- --filter FullyQualifiedName~WrittenFormatTests
 
 reliability: ## write docs/dev/figures.md with the results of the simulation and of the fault campaign
 	@tests/reliability

@@ -1,0 +1,218 @@
+using System.IO.Hashing;
+using System.Reflection;
+using System.Text;
+using PcmkKpatch.Tests;
+using PcmkKpatch.ToolTests.Support;
+
+namespace PcmkKpatch.ToolTests.Host;
+
+/// <summary>
+/// Other versions read what we write, so each format has a sample: Golden/written/NAME-NUMBER.txt. A sample of a
+/// released format never changes. If we write something else, give the format a new number, and run "make formats".
+/// </summary>
+internal sealed class WrittenFormatTests
+{
+    private const string Boot = "boot-1";
+    private const string Odd = "100% \"odd\", a/b=ü";
+    private static readonly DateTimeOffset s_now = new(2026, 1, 31, 22, 15, 0, TimeSpan.FromHours(1));
+    private static readonly TrialSubject s_subject = new("6.1", "kpatch_2");
+    private static readonly string s_folder = Sources.Path("tests", "PcmkKpatch.ToolTests", "Golden", "written");
+
+    private static readonly Run s_run = Runs.Full with
+    {
+        StartedBy = "anna",
+        Patch = Runs.Full.Patch! with { Package = "kpatch-patch-1-2.x86_64" },
+        PatchBaseline = ["kpatch_0"],
+        Ended = s_now.AddMinutes(2),
+        Timeline = [new(Phase.Gate, s_now), new(Phase.Load, s_now.AddSeconds(12.5))],
+        TimesPostponed = 2,
+        Evidence = [Odd, "second"],
+        Trial = new("n2", s_subject, ["db", "web"], IsDrained: true) { Step = TrialStep.Passed },
+        DrainRecord = new()
+        {
+            DrainTime = TimeSpan.FromSeconds(3.5),
+            ReturnTime = TimeSpan.FromSeconds(4),
+            Moved = [new("db", "n2"), new("web", "n3")],
+            Stopped = ["logger"],
+            Returned = ["logger", "web"],
+            Downtimes = [new("db", TimeSpan.FromSeconds(1.5))],
+            ReturnDowntimes = [new("web", TimeSpan.FromSeconds(2))],
+        },
+    };
+
+    private static readonly RehearsalOutcome s_rehearsed =
+        RehearsalOutcome.Of(s_run with { Rehearsal = new() { Id = "r1", Warnings = [Odd, "second"] } })!;
+
+    private static readonly RebootNeed s_reboot = new(RebootAnswer.Reboot, Odd)
+    {
+        Newer = "6.2",
+        Open = 2,
+        Cves = ["CVE-2026-1", "CVE-2026-2"],
+        Source = "kernel-core-6.2",
+        SourceDate = new DateOnly(2026, 1, 30),
+    };
+
+    private static readonly FirstSeen s_seen = Constants(typeof(FirstSeen))
+        .Aggregate(new FirstSeen(), (seen, what) => seen.With(what, $"the {what}", s_now));
+
+    // If a format has no number in the product, it has one only here. An older version cannot tell such formats apart.
+    // So a new one may only add what that version ignores or refuses: see docs/state.md.
+    private static readonly Dictionary<string, Func<IEnumerable<string>>> s_formats = new()
+    {
+        [$"run-{Run.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Run),
+        // The files in the folder quarantine have this format, too.
+        [$"probation-{PatchProbation.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PatchProbation),
+        [$"fallback-{Fallback.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Fallback),
+        ["package-1"] = () => JsonShape.Describe(Records.Default.PackageAnswer),
+        ["trial-notes-1"] = () => JsonShape.Describe(Records.Default.TrialNotes),
+        ["journal-1"] = WriteJournal,
+        ["first-seen-1"] = () => [s_seen.Lines.TrimEnd()],
+        ["token-1"] = WriteTokens,
+        ["hold-1"] = () => [Hold.Of("n1", s_now, Odd, "anna").Text, Hold.Of(null, null, "", null).Text],
+        ["rehearsal-1"] = () => [RehearsalRequest.Of("r1", ["n1", "n2"], Odd, s_now).Text],
+        ["history-1"] = () => [NodeHistory.Text("n1", [s_run, Runs.Full])],
+        ["quarantine-1"] = () => [new Quarantine("n1", Boot, "kpatch_1", "abcdef", s_now).Text, Quarantine.Cleared],
+        ["names-1"] = WriteNames,
+        ["kpatch-state-1"] = WriteStates,
+        ["kpatch-since-1"] = () => [s_seen.Text],
+        ["kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
+        ["kpatch-reboot-1"] = () => [.. Words<RebootAnswer>(), s_reboot.TextOf(Views.Kernel with { Release = "6.1" })],
+        ["kpatch-packages-1"] = WritePackages,
+        ["kpatch-findings-1"] = WriteFindings,
+        ["kpatch-trial-1"] = () =>
+        [
+            new TrialQuestion("run-1", "7", "n2", s_subject).Text,
+            new TrialAnswer("run-1", "7", Boot, HasSubject: true, Odd).Text,
+            new TrialAnswer("run-1", "7", Boot, HasSubject: false, null).Text,
+        ],
+    };
+
+    private static IEnumerable<string> Formats => s_formats.Keys;
+
+    [TestCaseSource(nameof(Formats))]
+    public void what_we_write_is_what_the_sample_has(string format)
+    {
+        var sample = Path.Combine(s_folder, $"{format}.txt");
+        var written = string.Concat(s_formats[format]().Select(line => line + "\n"));
+        if (Sources.Refresh && !File.Exists(sample))
+            File.WriteAllText(sample, written);
+
+        Assert.That(sample, Does.Exist, "a new format needs a sample: make formats");
+        var (now, before) = (written.Split('\n'), File.ReadAllText(sample).Split('\n'));
+        var changes = before.Except(now).Select(line => $"- {line}")
+            .Concat(now.Except(before).Select(line => $"+ {line}"));
+        var advice = $"give the format a new number, then run: make formats\n{string.Join('\n', changes)}";
+        Assert.That(now, Is.EqualTo(before), advice);
+    }
+
+    // A word that is only written for a new member would otherwise be missing in its sample, and nothing would fail.
+    [Test]
+    public void the_examples_have_a_value_in_each_member()
+    {
+        object[] examples = [RunSummary.Of(s_run), s_run.DrainRecord!, s_rehearsed, s_reboot];
+
+        var empty =
+            from example in examples
+            from member in example.GetType().GetProperties()
+            where member.SetMethod is { IsPublic: true }
+            where member.GetValue(example) is null or "" or 0 or false or System.Collections.ICollection { Count: 0 }
+            select $"{example.GetType().Name}.{member.Name}";
+        Assert.That(empty, Is.Empty);
+    }
+
+    // The records have their own format, so only their place and their checksum count here.
+    private static List<string> WriteJournal()
+    {
+        using var folder = new TempFolder();
+        var journal = new JournalFile(folder.Path);
+        Run[] runs = [Runs.InPhase(Phase.Gate), Runs.InPhase(Phase.Load), Runs.InPhase(Phase.Soak)];
+        Array.ForEach(runs, journal.Write);
+        var file = File.ReadAllBytes(folder.At("run.journal"));
+        List<string> lines = [$"{file.Length} bytes"];
+        foreach (var (slot, run) in file.Chunk(file.Length / 2).Zip([runs[2], runs[1]]))
+        {
+            var record = Records.Compact(run);
+            var start = slot.AsSpan().IndexOf(record);
+            Assert.That(start, Is.Positive, "the slots are written in turn");
+            var header = Encoding.ASCII.GetString(slot, 0, start).TrimEnd().Replace(
+                $"{record.Length} {Convert.ToHexStringLower(XxHash128.Hash(record))}",
+                "LENGTH XXH128",
+                StringComparison.Ordinal);
+            lines.Add($"{header}, and the record from byte {start}");
+        }
+
+        return lines;
+    }
+
+    private static IEnumerable<string> WriteTokens()
+    {
+        var parked = Token.Parked("n1", "run-1", Boot, s_now, Odd, build: "abcdef");
+        Token[] tokens =
+        [
+            Token.Free,
+            Token.FreeFor("n2"),
+            .. Enum.GetValues<TokenUse>().Select(use => Token.Held("n1", "run-1", Boot, s_now, use, "abcdef")),
+            parked,
+            Token.Halted("n1", "run-1", Boot, s_now, Odd),
+        ];
+        // Its reason is only for administrators.
+        var released = Token.Released(parked, "anna", "it is off", s_now).Text.Split("why=")[0] + "why=…";
+        return [.. Words<TokenState>(), .. tokens.Select(token => token.Text), released];
+    }
+
+    private static IEnumerable<string> WriteNames()
+    {
+        var files = Constants(typeof(Paths))
+            .Where(path => path.StartsWith($"{Paths.State}/", StringComparison.Ordinal));
+        return
+        [
+            .. files,
+            .. Constants(typeof(AttributeNames)),
+            CibAdmin.TokenId,
+            CibAdmin.RehearsalId,
+            CibAdmin.HoldName,
+            CibAdmin.QuarantinePrefix,
+            CibHistory.IdOf("node-1.ü"),
+            $"standby={Standby.OurValue}",
+        ];
+    }
+
+    private static IEnumerable<string> WriteStates()
+    {
+        NodeState[] states =
+        [
+            NodeState.Idle,
+            NodeState.Due,
+            NodeState.WaitingForNode with { Text = "why" },
+            NodeState.WaitingFor(new Issue("schedule.window", "why", "what to do")),
+            NodeState.RequireAction(NodeState.JoinRemedy("why", "what to do"), "token.missing"),
+            NodeState.During(s_run).WithActionRequired(),
+            NodeState.During(s_run with { Rehearsal = new() { Id = "r1" } }),
+            NodeState.After(s_run with { Verdict = Verdict.Refused, RefusedBy = "fencing.recent", Reason = "why" }),
+        ];
+        return [.. Words<Phase>(), .. Words<Verdict>(), .. states.Select(state => state.ToAttribute())];
+    }
+
+    // Nodes compare their digests, so the way to compute it is a part of the format.
+    private static IEnumerable<string> WritePackages()
+    {
+        InstalledPackage[] packages =
+            [new("pacemaker", "1:2.1+b1", "x86_64"), new("bash", "5", "x86_64"), new("kernel-core", "6.1", "x86_64")];
+        return ((string[])[PackageSet.Rpm, PackageSet.Dpkg]).Select(tool => PackageSet.Of(tool, packages, "6.1").Text);
+    }
+
+    private static IEnumerable<string> WriteFindings()
+    {
+        var issues = Enum.GetValues<Severity>()
+            .Select(severity => new Issue($"is.{severity.Word()}", Odd, "what to do") { Severity = severity });
+        return [new NodeFindings(s_now, [.. issues]).Text];
+    }
+
+    private static IEnumerable<string> Words<T>()
+        where T : struct, Enum =>
+        [string.Join(' ', Enum.GetValues<T>().Select(value => value.Word()).Order(StringComparer.Ordinal))];
+
+    private static IEnumerable<string> Constants(Type type) => type
+        .GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => field.GetValue(null)).OfType<string>()
+        .Order(StringComparer.Ordinal);
+}
