@@ -1,7 +1,7 @@
 """dpkg removes the real package from nodes on which the agent is started. No node is fenced because of that. After the
 next installation, the agent runs again.
 
-tests/two-releases builds the package. It is this.deb in the folder PCMK_KPATCH_RELEASES."""
+tests/build-releases builds the package. It is this.deb in the folder PCMK_KPATCH_RELEASES."""
 
 from concurrent.futures import ThreadPoolExecutor
 

@@ -1,7 +1,7 @@
 """dpkg upgrades the product on one node after the other, with real packages of this release and of the next one. No
 standby is left behind, no token is lost, and the rollout ends.
 
-tests/two-releases builds the packages. They are in the folder PCMK_KPATCH_RELEASES."""
+tests/build-releases builds the packages. They are in the folder PCMK_KPATCH_RELEASES."""
 
 import os
 import shutil
