@@ -37,7 +37,7 @@ internal sealed class FirstReleaseUpgrade(NodePorts ports, Action<string> warn)
     {
         CibWriter.RequireMembership();
         UpdateQuarantines(ReadCluster());
-        var properties = FirstReleaseSet.Read();
+        var properties = FirstReleaseMove.Read();
         if (!properties.HasAny)
             return;
         var step = FirstReleaseNodes.ChooseStep(properties.Token, properties.HasGuard, ReadCluster());
@@ -55,7 +55,7 @@ internal sealed class FirstReleaseUpgrade(NodePorts ports, Action<string> warn)
     {
         var copies = FirstReleaseNodes.FindQuarantines(view, DateTimeOffset.UtcNow).ToList();
         // One that you have cleared is still there, and is not created again.
-        var properties = copies.Count > 0 ? FirstReleaseSet.Read() : null;
+        var properties = copies.Count > 0 ? FirstReleaseMove.Read() : null;
         foreach (var copy in copies.Where(copy => !properties!.Has(CibQuarantines.IdOf(copy))))
             CibQuarantines.Create(copy);
         if (view.Local?.Attributes.ContainsKey(FirstReleaseNodes.QuarantineAttribute) != true)

@@ -41,12 +41,10 @@ internal static partial class XmlText
 
     /// <summary>Loads a document that is small enough to keep in memory.</summary>
     /// <exception cref="ToolFailedException">The document is malformed.</exception>
-    public static XmlDocument Load(string tool, TextReader xml, bool keepsComments = false)
+    public static XmlDocument Load(string tool, TextReader xml)
     {
         var document = new XmlDocument { XmlResolver = null };
-        var settings = s_settings.Clone();
-        settings.IgnoreComments = !keepsComments;
-        Parse(tool, xml, document.Load, settings);
+        Parse(tool, xml, document.Load);
         return document;
     }
 
@@ -111,11 +109,11 @@ internal static partial class XmlText
     private static ToolFailedException Without(string tool, string element, string what) =>
         new(tool, null, $"its output has a {element} without {what}");
 
-    private static void Parse(string tool, TextReader xml, Action<XmlReader> read, XmlReaderSettings? settings = null)
+    private static void Parse(string tool, TextReader xml, Action<XmlReader> read)
     {
         try
         {
-            using var reader = XmlReader.Create(xml, settings ?? s_settings);
+            using var reader = XmlReader.Create(xml, s_settings);
             read(reader);
         }
         catch (XmlException e)

@@ -56,15 +56,15 @@ internal sealed class FirstReleaseSetTests
     public void the_guard_is_only_placed_beside_the_old_token_and_is_no_hold_for_us()
     {
         FirstReleaseSet.PlaceGuard();
-        Assert.That(FirstReleaseSet.Read().HasGuard, Is.False);
+        Assert.That(FirstReleaseMove.Read().HasGuard, Is.False);
 
         AddSet("free");
         FirstReleaseSet.PlaceGuard();
         FirstReleaseSet.PlaceGuard();
 
-        Assert.That(FirstReleaseSet.Read().HasGuard, Is.True);
+        Assert.That(FirstReleaseMove.Read().HasGuard, Is.True);
         Assert.That(CibHolds.Clear(null).Single().Hold.Text, Is.EqualTo(Text("kpatch-hold all and node")));
-        Assert.That(FirstReleaseSet.Read().HasGuard, Is.True);
+        Assert.That(FirstReleaseMove.Read().HasGuard, Is.True);
         _cib.AssertValid();
     }
 
@@ -78,13 +78,13 @@ internal sealed class FirstReleaseSetTests
         FirstReleaseSet.PlaceGuard();
         var before = CibAdmin.QueryOurs();
 
-        Assert.That(FirstReleaseSet.Read().Move(), Is.True);
+        Assert.That(FirstReleaseMove.Read().Move(), Is.True);
 
         var after = CibAdmin.QueryOurs();
         Assert.That(after.Token, Is.EqualTo(before.Token! with { FirstReleaseText = null }));
         Assert.That(after.Token!.Reason, Does.EndWith("reboot node2"));
         Assert.That(after.Rehearsal!.Id, Is.EqualTo("e90bc5b9c23e").And.EqualTo(before.Rehearsal!.Id));
-        Assert.That(after.Holds, Has.Count.EqualTo(1).And.EqualTo(before.Holds));
+        Assert.That(after.Holds.Single().Hold, Is.EqualTo(before.Holds.Single().Hold));
         Assert.That(after.Quarantines, Is.EqualTo(before.Quarantines));
         Assert.That(after.Histories, Is.EqualTo(before.Histories));
         Assert.That(NodeHistory.Parse(_cib.Value(History)!)!.Runs[0].Verdict, Is.EqualTo("load-refused"));
@@ -95,11 +95,36 @@ internal sealed class FirstReleaseSetTests
         _cib.AssertValid();
     }
 
+    // As if the node crashed after each change, and another one continued.
+    [Test]
+    public void nothing_is_missing_at_any_moment_of_the_move([Values] bool isTokenOld)
+    {
+        AddSet(Text("token halted"));
+        var halted = _tokens.Read()!.Text;
+        FirstReleaseSet.PlaceGuard();
+        CibQuarantines.Create(new Quarantine("n2", "b", "p", "abc1", DateTimeOffset.UnixEpoch));
+        if (!isTokenOld)
+            _cib.Token = halted;
+
+        for (var changes = 0; changes < 4; changes++)
+        {
+            Assert.That(FirstReleaseSet.FindIn(File.ReadAllBytes(_cib.Path)).HasAny, Is.True);
+            Assert.That(FirstReleaseMove.Read().Advance(), Is.True);
+            var ours = CibAdmin.QueryOurs();
+            Assert.That((ours.Token!.Text, ours.Quarantines[0].Build), Is.EqualTo((halted, "abc1")));
+            Assert.That(new[] { ours.Holds.Count, ours.Histories.Count }, Has.All.Positive);
+        }
+
+        Assert.That(FirstReleaseSet.FindIn(File.ReadAllBytes(_cib.Path)), Is.EqualTo((false, false)));
+        string[] ids = [CibAdmin.TokenId, CibAdmin.RehearsalId, History, $"{CibAdmin.QuarantinePrefix}abc1-b"];
+        Assert.That(ids.Select(SetOf), Has.All.EqualTo(CibAdmin.SetId));
+    }
+
     [Test]
     public void nothing_moves_if_the_configuration_has_changed_meanwhile()
     {
         AddSet("free");
-        var properties = FirstReleaseSet.Read();
+        var properties = FirstReleaseMove.Read();
         CibHolds.Place(Hold.Of("n2", null, "firmware", "anna"));
         var before = _cib.Text;
 
@@ -108,9 +133,11 @@ internal sealed class FirstReleaseSetTests
     }
 
     [Test]
-    public void a_new_hold_replaces_the_old_one()
+    public void a_new_hold_replaces_the_old_one([Values] bool isMoved)
     {
         AddSet("free");
+        if (isMoved)
+            FirstReleaseMove.Read().Move();
         var hold = Hold.Of(null, null, "audit", "anna");
 
         CibHolds.Place(hold);
