@@ -67,7 +67,7 @@ Recommends:     kpatch
 Recommends:     dnf
 Recommends:     cpio
 # The first release had this package. It requires exactly its own version, so it would prevent the upgrade.
-Obsoletes:      %{name}-selinux < 0.2.0
+Obsoletes:      %{name}-selinux < 0.1.1
 
 %description
 A resource agent for Pacemaker, ocf:pcmk:kpatch, and its command line tool.
