@@ -38,7 +38,7 @@ class Upgrade(Rollout):
             self.install(index, "ea0d886")
         self._parameters = {"retry_delay": "1s", "order": "node1,node2", "gates": "fencing.recent=off", **parameters}
         self.lab.on(1, ["pcs", "resource", "create", "kpatch", "ocf:pcmk:kpatch", *(f"{name}={value}" for name, value in self._parameters.items()),
-                        "meta", "allow-unhealthy-nodes=true", "op", "monitor", "interval=5s", "timeout=60s", "clone", "interleave=true"], timeout=120)
+                        "op", "monitor", "interval=5s", "timeout=60s", "clone", "interleave=true", "allow-unhealthy-nodes=true"], timeout=120)
         self.lab.wait_until("the first release has created its token", lambda: self.agents() == 2 and self.token() == "free", 120)
 
     def properties(self, where):
@@ -138,6 +138,45 @@ def test_a_quarantine_and_a_halt_survive(cluster):
     assert observer.violations == [] and len(lab.fences()) == fences
 
 
+def test_a_node_that_crashes_in_its_soak_after_the_upgrade_returns(cluster):
+    lab = cluster.lab
+    cluster.begin(soak="10min")
+    patch = cluster.install_patch(nodes=[1])
+    cluster.wait_phase(1, "soak", timeout=240)
+    cluster.install(1, "this")
+    lab.on(1, "sync")
+    lab.crash(1)
+    lab.wait_until("the node was fenced and is back", lambda: lab.online(1), 240)
+    cluster.wait_token("halted", 240)
+    # The first release can read what this one has written.
+    assert (cluster.status(2)["token"]["state"], cluster.status(2)["token"]["node"]) == ("halted", "node1")
+    lab.wait_until("the patch is quarantined", lambda: cluster.status(1)["quarantined"] == [patch.name], 60)
+    assert cluster.in_standby() == [] and not cluster.patched(1)
+    cluster.assert_node_is_clean(1)
+
+
+def test_a_node_that_the_second_release_has_left_in_standby_returns(cluster):
+    lab = cluster.lab
+    cluster.begin(soak="10min")
+    cluster.install_patch(nodes=[1])
+    cluster.wait_phase(1, "soak", timeout=240)
+    old_worker = cluster.worker(1)
+    for index in cluster.nodes:
+        cluster.install(index, "7463dd3f")
+    lab.on(1, ["kill", "-KILL", old_worker[0]])
+    lab.wait_until("the second release gives the journal up", lambda: lab.on(1, "test -e /var/lib/pcmk-kpatch/run.journal.damaged", check=False).ok, 60)
+    assert cluster.in_standby() == ["node1"]
+
+    for index in cluster.nodes:
+        cluster.install(index, "this")
+    # Nobody has watched the patch since its load.
+    cluster.wait_token("parked", 120)
+    lab.on(1, ["pcmk-kpatch", "abort"], timeout=180)
+    cluster.wait_moved()
+    assert cluster.token().startswith("halted node=node1") and cluster.in_standby() == [] and lab.fences() == []
+    assert cluster.status(1)["quarantined"] == []
+
+
 @pytest.mark.parametrize("drain, is_killed", [("standby", False), ("standby", True), ("health", True)])
 def test_a_run_in_its_soak_finishes_and_the_next_one_waits(cluster, drain, is_killed):
     lab = cluster.lab
@@ -181,42 +220,3 @@ def test_a_run_in_its_soak_finishes_and_the_next_one_waits(cluster, drain, is_ki
     assert observer.violations == [] and observer.holders == ["node1", "node2"]
     assert [cluster.insertions(index) for index in cluster.nodes] == [1, 1] and lab.fences() == []
     cluster.assert_node_is_clean(2)
-
-
-def test_a_node_that_crashes_in_its_soak_after_the_upgrade_returns(cluster):
-    lab = cluster.lab
-    cluster.begin(soak="10min")
-    patch = cluster.install_patch(nodes=[1])
-    cluster.wait_phase(1, "soak", timeout=240)
-    cluster.install(1, "this")
-    lab.on(1, "sync")
-    lab.crash(1)
-    lab.wait_until("the node was fenced and is back", lambda: lab.online(1), 240)
-    cluster.wait_token("halted", 240)
-    # The first release can read what this one has written.
-    assert (cluster.status(2)["token"]["state"], cluster.status(2)["token"]["node"]) == ("halted", "node1")
-    lab.wait_until("the patch is quarantined", lambda: cluster.status(1)["quarantined"] == [patch.name], 60)
-    assert cluster.in_standby() == [] and not cluster.patched(1)
-    cluster.assert_node_is_clean(1)
-
-
-def test_a_node_that_the_second_release_has_left_in_standby_returns(cluster):
-    lab = cluster.lab
-    cluster.begin(soak="10min")
-    cluster.install_patch(nodes=[1])
-    cluster.wait_phase(1, "soak", timeout=240)
-    old_worker = cluster.worker(1)
-    for index in cluster.nodes:
-        cluster.install(index, "7463dd3f")
-    lab.on(1, ["kill", "-KILL", old_worker[0]])
-    lab.wait_until("the second release gives the journal up", lambda: lab.on(1, "test -e /var/lib/pcmk-kpatch/run.journal.damaged", check=False).ok, 60)
-    assert cluster.in_standby() == ["node1"]
-
-    for index in cluster.nodes:
-        cluster.install(index, "this")
-    # Nobody has watched the patch since its load.
-    cluster.wait_token("parked", 120)
-    lab.on(1, ["pcmk-kpatch", "abort"], timeout=180)
-    cluster.wait_moved()
-    assert cluster.token().startswith("halted node=node1") and cluster.in_standby() == [] and lab.fences() == []
-    assert cluster.status(1)["quarantined"] == []
