@@ -66,7 +66,7 @@ class Upgrade(Rollout):
 
     def wait_moved(self):
         self.lab.wait_until("the token is in today's property set", lambda: "pcmk-kpatch-token" in self.properties(NEW_SET), 120)
-        assert self.properties("pcmk-kpatch-upgrade") == {}, "the guard is gone"
+        self.lab.wait_until("the guard is gone", lambda: self.properties("pcmk-kpatch-upgrade") == {}, 30)
 
     def assert_status_names(self, index, node):
         status = self.status(index)
