@@ -275,7 +275,7 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     private IReadOnlyList<Issue> CheckParameterNames()
     {
         IEnumerable<Issue> Check(ClusterConfig config) =>
-            config.Agents.SelectMany(ParameterChecks.CheckNames).Concat(VersionChecks.Check(Cluster, config));
+            config.Agents.SelectMany(ParameterChecks.CheckNames).Concat(VersionChecks.Check(Token, Cluster, config));
         return OrUnknown(() => Check(Ports.Forecast.Config()), reason => Catalogue.AgentUnknown.With(reason));
     }
 

@@ -19,14 +19,17 @@ public static class VersionChecks
         FindOlder(view) is { Count: > 0 } older ? Catalogue.VersionOlderNode.With(older) : null;
 
     /// <summary>An older node would run as if a parameter was not set.</summary>
-    public static IEnumerable<Issue> Check(ClusterView view, ClusterConfig config) => Check(FindOlder(view), config);
+    public static IEnumerable<Issue> Check(Token? token, ClusterView view, ClusterConfig config) =>
+        MayOlderNodesRun(token) ? Check(FindOlder(view), config) : [];
 
     /// <summary>
     /// The same for those who halt the rollout, or let it continue. It includes nodes on which the agent is just being
     /// restarted, and only reads the CIB if there is an older node.
     /// </summary>
-    public static Issue? FindIgnoredParameter(ICluster cluster, Func<ClusterConfig> readConfig)
+    public static Issue? FindIgnoredParameter(Token? token, ICluster cluster, Func<ClusterConfig> readConfig)
     {
+        if (!MayOlderNodesRun(token))
+            return null;
         List<string> older =
         [
             .. cluster.ReadVersions().Where(node => node.Value == NodeView.OlderVersion).Select(node => node.Key)
@@ -34,6 +37,9 @@ public static class VersionChecks
         ];
         return older.Count == 0 ? null : Check(older, readConfig()).FirstOrDefault();
     }
+
+    // Beside the first release, no run starts anyway. A halt would outlast its upgrade.
+    private static bool MayOlderNodesRun(Token? token) => token?.FirstReleaseText is null;
 
     private static List<string> FindOlder(ClusterView view) =>
         [.. view.Nodes.Where(node => node is { IsMember: true, HasOlderVersion: true }).Select(node => node.Name)];

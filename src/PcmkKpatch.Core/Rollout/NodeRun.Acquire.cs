@@ -60,14 +60,15 @@ public sealed partial class NodeRun
     private StepResult? HaltForOlderNode(Run run, Token? token, bool isAnyDue)
     {
         var isFree = token is { State: TokenState.Free };
-        if ((isAnyDue && !isFree) || FindIgnoredParameter() is not { } issue)
+        if ((isAnyDue && !isFree) || FindIgnoredParameter(token) is not { } issue)
             return null;
         if (isFree)
             _ = ports.Tokens.Swap(token, Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, issue.ToString()));
         return WaitFor(run, issue) with { After = s_windowPoll };
     }
 
-    private Issue? FindIgnoredParameter() => VersionChecks.FindIgnoredParameter(ports.Cluster, ports.Forecast.Config);
+    private Issue? FindIgnoredParameter(Token? token) =>
+        VersionChecks.FindIgnoredParameter(token, ports.Cluster, ports.Forecast.Config);
 
     // A reboot and a patch may be due. If the patch only waits for its window, report what prevents the reboot. But do
     // not ask you yet whether to reboot: after the load, the node checks again whether that can wait.

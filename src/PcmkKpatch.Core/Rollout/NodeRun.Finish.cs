@@ -202,7 +202,7 @@ public sealed partial class NodeRun
         if (run.HasPrivateToken)
             return null;
         // If this is unknown, the token must be released all the same. A waiting worker asks it, too.
-        return Fact.Try(FindIgnoredParameter).OrNull() is { } issue
+        return Fact.Try(() => FindIgnoredParameter(token)).OrNull() is { } issue
             ? Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, issue.ToString())
             : Token.FreeFor(Turns.ChooseNextNode(run));
     }

@@ -17,7 +17,8 @@ internal sealed class ResumeCommand(ICluster cluster, ITokenStore tokens, IHost 
         var token = tokens.Read();
         if (OperatorAction.WhyNotHere() is { } why)
             return Terminal.Refuse(why);
-        var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest, FindIgnoredParameter);
+        Issue? FindIgnored() => VersionChecks.FindIgnoredParameter(token, cluster, ClusterQuery.ReadConfig);
+        var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest, FindIgnored);
         if (plan.Refusal is { } refusal)
             return Terminal.Refuse(refusal);
         if (plan.Next is null)
@@ -30,8 +31,6 @@ internal sealed class ResumeCommand(ICluster cluster, ITokenStore tokens, IHost 
     }
 
     private static bool LacksAgent() => FactReader.Try(ClusterQuery.ReadConfig).OrNull() is { Agents: [] };
-
-    private Issue? FindIgnoredParameter() => VersionChecks.FindIgnoredParameter(cluster, ClusterQuery.ReadConfig);
 
     private int ReportFirst()
     {

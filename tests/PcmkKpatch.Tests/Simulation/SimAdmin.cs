@@ -226,11 +226,12 @@ internal sealed class SimAdmin(World world)
         foreach (var partition in world.Cluster.Partitions.Where(p => p.QuorumByCib).ToList())
         {
             var ports = new SimPorts(world, on ?? partition.Members[0]) { IsReliable = true }.All;
+            var token = partition.Cib.Stored.Token;
             var plan = OperatorRules.Resume(
-                partition.Cib.Stored.Token,
+                token,
                 lacksAgent: () => false,
                 () => partition.Cib.ParsedRequest,
-                () => VersionChecks.FindIgnoredParameter(ports.Cluster, ports.Forecast.Config));
+                () => VersionChecks.FindIgnoredParameter(token, ports.Cluster, ports.Forecast.Config));
             if (plan.Cancels is not null)
                 CancelRehearsal();
             ChangeToken(partition, plan.Next);

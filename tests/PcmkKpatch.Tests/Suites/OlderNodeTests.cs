@@ -83,6 +83,17 @@ public sealed class OlderNodeTests
             checks.Find(Scope.Cluster).Select(issue => issue.Id), Does.Contain(Catalogue.VersionParameterUnknown.Id));
     }
 
+    // It knows that parameter, and starts no run anyway.
+    [Test]
+    public void the_rollout_is_not_halted_beside_the_first_release()
+    {
+        var ports = HaltedByParameter().A.Worker.Ports;
+        var token = Core.Compatibility.FirstReleaseToken.Parse("free");
+
+        Assert.That(VersionChecks.FindIgnoredParameter(token, ports.Cluster, ports.Forecast.Config), Is.Null);
+        Assert.That(VersionChecks.Check(token, ports.Cluster.Read(), ports.Forecast.Config()), Is.Empty);
+    }
+
     private static Story Mixed()
     {
         var story = new Story(new WorldOptions { Nodes = 2 });
