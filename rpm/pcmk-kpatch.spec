@@ -205,6 +205,7 @@ fi
 * Mon Jan 04 2027 The pcmk-kpatch authors - 0.2.0-1
 - A patch is tried under load before a second node gets it. After a failed run,
   a node boots with the patch that it had before.
+- An upgrade keeps what both earlier releases have stored. See upgrade.md.
 
 * Sun Nov 22 2026 The pcmk-kpatch authors - 0.1.0-1
 - First release: agent, worker, command line, one node at a time, token, standby,
