@@ -128,7 +128,7 @@ def test_a_node_that_loses_power_in_the_load_is_fenced_and_halts_the_rollout(rol
     assert not rollout.patched(victim) and rollout.in_standby() == []
     # kpatch.service does not load it at boot either.
     conditions = lab.on(victim, "systemctl cat kpatch.service 2>/dev/null | grep '^ConditionPathExists=!/var/lib/pcmk-kpatch'", check=False)
-    assert conditions.stdout.strip() == "ConditionPathExists=!/var/lib/pcmk-kpatch/probation"
+    assert conditions.stdout.split() == [f"ConditionPathExists=!/var/lib/pcmk-kpatch/{name}" for name in ("probation", "attempt")]
 
     for index in rollout.nodes:
         lab.kernel_reset(index)
