@@ -6,8 +6,10 @@ internal sealed partial class SimPorts : IPublisher, IQuarantineRecords
     bool IPublisher.HasJoined() =>
         Call("Publisher.HasJoined", () => SimCluster.HasJoined(node) || node.PublishesBeforeJoin);
 
-    bool IPublisher.IsIdle() =>
-        Call("Publisher.IsIdle", () => node.Partition is { } partition && world.Cluster.IsDcIdle(partition));
+    // Right after a partition has healed, this cluster has not noted yet that the node must join again. A real node has
+    // no DC then, or one that is busy with that join.
+    bool IPublisher.IsIdle() => Call(
+        "Publisher.IsIdle", () => node is { Joined: true, Partition: { } there } && world.Cluster.IsDcIdle(there));
 
     void IPublisher.Publish(NodeState state, Func<bool> onlyIf)
     {
