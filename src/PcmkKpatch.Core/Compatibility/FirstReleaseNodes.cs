@@ -22,9 +22,6 @@ public static class FirstReleaseNodes
     /// <summary>The build ids of the patches that crashed the node, separated by commas.</summary>
     public const string QuarantineAttribute = "kpatch-quarantine";
 
-    // The second release has the same version.
-    private const string Version = "0.1.0";
-
     // The second release publishes these, but each of them only if it is known.
     private static readonly string[] s_laterAttributes =
         [AttributeNames.Packages, AttributeNames.NextKernel, AttributeNames.Reboot];
@@ -37,8 +34,8 @@ public static class FirstReleaseNodes
     public static IEnumerable<Issue> Check(Token? token, ClusterView view)
     {
         var hasOldToken = token?.FirstReleaseText is not null;
-        Func<NodeView, bool> prevents = hasOldToken ? IsOlder : RunsFirstRelease;
-        var nodes = view.Nodes.Where(node => node.IsMember && prevents(node)).Select(node => node.Name).ToList();
+        bool Prevents(NodeView node) => hasOldToken ? node.HasOlderVersion : RunsFirstRelease(node);
+        var nodes = view.Nodes.Where(node => node.IsMember && Prevents(node)).Select(node => node.Name).ToList();
         if (nodes.Count > 0)
             yield return Catalogue.UpgradeNodesLeft.With(nodes);
         else if (hasOldToken)
@@ -51,7 +48,7 @@ public static class FirstReleaseNodes
     public static PropertyStep ChooseStep(Token? token, bool hasGuard, ClusterView view)
     {
         // A node that is down may return with the first release, and finish its run. No run starts without it anyway.
-        var mayBeNeeded = view.Nodes.Any(node => node.IsLost || (node.IsMember && IsOlder(node)));
+        var mayBeNeeded = view.Nodes.Any(node => node.IsLost || (node.IsMember && node.HasOlderVersion));
         if (token is null || (token.State is TokenState.Free or TokenState.Halted && !mayBeNeeded))
             return PropertyStep.Move;
         return hasGuard ? PropertyStep.Wait : PropertyStep.Guard;
@@ -63,7 +60,7 @@ public static class FirstReleaseNodes
     /// </summary>
     public static IEnumerable<Quarantine> FindQuarantines(ClusterView view, DateTimeOffset now) =>
         from node in view.Nodes
-        where node.Name != view.LocalNode && (IsOlder(node) || node[AttributeNames.Product].Length == 0)
+        where node.Name != view.LocalNode && (node.HasOlderVersion || node[AttributeNames.Product].Length == 0)
         from build in node[QuarantineAttribute].Split(',')
         where build.Length > 0 && build.All(char.IsAsciiHexDigit)
         select new Quarantine(node.Name, BootOfCopy(node.Name), "a patch", build, now);
@@ -71,12 +68,10 @@ public static class FirstReleaseNodes
     /// <summary>The quarantine is such a copy.</summary>
     public static bool IsCopy(Quarantine quarantine) => quarantine.Boot == BootOfCopy(quarantine.Node);
 
-    internal static bool IsOlder(NodeView node) => node.Published(AttributeNames.Product) == Version;
-
     private static bool RunsFirstRelease(NodeView node)
     {
         var lacksLater = node[AttributeNames.Since].Length > 0 && !s_laterAttributes.Any(node.Attributes.ContainsKey);
-        return IsOlder(node) && (lacksLater || node[QuarantineAttribute].Length > 0);
+        return node.HasOlderVersion && (lacksLater || node[QuarantineAttribute].Length > 0);
     }
 
     private static string BootOfCopy(string node) => $"of-{node}";

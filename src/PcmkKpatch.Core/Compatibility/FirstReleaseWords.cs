@@ -9,7 +9,7 @@ public static class FirstReleaseWords
     /// <summary>The same view, with today's words in the attributes of older nodes.</summary>
     public static ClusterView Translate(ClusterView view) => view with
     {
-        Nodes = [.. view.Nodes.Select(node => FirstReleaseNodes.IsOlder(node) ? Translate(node) : node)],
+        Nodes = [.. view.Nodes.Select(node => node.HasOlderVersion ? Translate(node) : node)],
     };
 
     /// <summary>The last runs of a node, as it has published them in the CIB.</summary>

@@ -28,6 +28,7 @@ public sealed class OlderNodeTests
 
         story.B.Disk.Installed = SimDisk.Patch(1);
         story.World.Admin.Resume(on: story.A);
+        Assert.That(story.Token.State, Is.EqualTo(TokenState.Halted), "a new node refuses to resume it");
         story.World.Run(TimeSpan.FromMinutes(5));
 
         Assert.That(story.Token.Reason, Does.Contain(Catalogue.VersionParameterUnknown.Id));
