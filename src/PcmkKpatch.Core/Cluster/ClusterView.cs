@@ -144,7 +144,7 @@ public sealed record NodeView
     public bool IsInService => this is { IsMember: true, Online: true, Standby: false, Maintenance: false };
 
     /// <summary>Its agent is started, and belongs to an older pcmk-kpatch.</summary>
-    public bool HasOlderVersion => this[AttributeNames.Product] == OlderVersion;
+    public bool HasOlderVersion => Published(AttributeNames.Product) == OlderVersion;
 
     /// <summary>The value of a node attribute. Empty if the node does not have it.</summary>
     public string this[string attribute] => Attributes.GetValueOrDefault(attribute, "");
