@@ -278,9 +278,10 @@ internal static class CibAdmin
         return answer.ExitCode == 0;
     }
 
-    /// <summary>Writes a value if there is none. "--create" only succeeds if our property set is missing.</summary>
+    /// <summary>Writes a value if there is none.</summary>
     public static bool Create(CibValue value) =>
-        TryPut([value], AlreadyExists, "--create", "-o", "crm_config")
+        // "--create" fails if our property set exists, and then every node logs an error. It may exist by now.
+        (!Has($"{SetPath}]") && TryPut([value], AlreadyExists, "--create", "-o", "crm_config"))
         || TryPut([value], NoSuchObject, "--modify", "--xpath", $"{SetPath} and not(nvpair[@id='{value.Id}'])]");
 
     /// <summary>
