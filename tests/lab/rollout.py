@@ -65,8 +65,7 @@ class Rollout:
     def install_patch(self, nodes=None, **how):
         """Installs a patch on the nodes that is newer than all earlier ones."""
         if nodes and self.token() == "free":
-            # Otherwise the first node waits 45 seconds for those that `order` names before it. They may not have noticed
-            # their patch yet.
+            # Otherwise the first node waits half an hour until the others have the patch, too.
             self.lab.on(self.lab.running()[0], ["cibadmin", "--modify", "--xpath", TOKEN_PATH, "--xml-text",
                                                 f'<nvpair id="pcmk-kpatch-token" value="free next=node{nodes[0]}"/>'])
         self.module = self.lab.module(f"kpatch-5_14_0-362_8_1-1-{self.next_number()}.ko", nodes=nodes, **how)

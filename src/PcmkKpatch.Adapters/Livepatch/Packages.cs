@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using Mono.Unix.Native;
 
 namespace PcmkKpatch.Livepatch;
 
@@ -54,6 +55,13 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         var now = ThisHost.Now();
         var since = now.Wall - now.Uptime + answered;
         return failed - answered > s_longestFailure ? $"dnf has not answered since {since:yyyy-MM-dd}" : null;
+    }
+
+    // The time of the last change of its inode. rpm and "cp -p" set the time of modification to that of the build.
+    public DateTimeOffset? ReadArrival(PatchModule patch)
+    {
+        var file = patch.Package is { } package && !File.Exists(patch.Path) ? FileOf(package) : patch.Path;
+        return Syscall.stat(file, out var status) == 0 ? DateTimeOffset.FromUnixTimeSeconds(status.st_ctime) : null;
     }
 
     public string? Install(string package, Func<bool>? mustEnd = null)
@@ -213,7 +221,9 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
             Directory.Delete(Paths.Packages, recursive: true);
     }
 
-    private static string FileOf(PackageId package) => Path.Combine(Paths.Packages, $"{package}.rpm");
+    private static string FileOf(PackageId package) => FileOf(package.ToString());
+
+    private static string FileOf(string package) => Path.Combine(Paths.Packages, $"{package}.rpm");
 }
 
 /// <summary>

@@ -48,9 +48,12 @@ public interface IHealth
     string? RunCheck(string program, Func<bool>? mustEnd = null);
 }
 
-/// <summary>The package manager, for patch=package.</summary>
+/// <summary>The package manager, and what it has brought.</summary>
 public interface IPackages
 {
+    /// <summary>When this node got the patch, or downloaded its package. Null if unknown. Does not throw.</summary>
+    DateTimeOffset? ReadArrival(PatchModule patch);
+
     /// <summary>
     /// Installs the package alone, and without its scriptlets, because they would load the patch at once. It was
     /// downloaded before. Does not throw.

@@ -46,6 +46,8 @@ public sealed partial class NodeRun
                 : WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported));
         }
 
+        if (LateNodes.Find(asked) is { } late)
+            return WaitFor(run, late);
         if (Turns.FindNodeAhead(run, token, chosen.Patch, asked.Cluster) is { } ahead)
             return WaitForTurnOf(ahead, run);
         // If the DC still sleeps because of the last release, wait for it here, and not with the token.

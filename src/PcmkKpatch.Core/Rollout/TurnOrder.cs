@@ -81,8 +81,10 @@ internal sealed class TurnOrder(
         return run.Rehearsal is null ? waiting : waiting.Intersect(open);
     }
 
-    // The other nodes that say that nothing is due, but lack this patch or have not taken part in this rehearsal.
-    private static IEnumerable<string> FindUnaware(PatchModule? patch, ClusterView view, IReadOnlyList<string> open) =>
+    /// <summary>
+    /// The other nodes that say that nothing is due, but lack this patch or have not taken part in this rehearsal.
+    /// </summary>
+    public static IEnumerable<string> FindUnaware(PatchModule? patch, ClusterView view, IReadOnlyList<string> open) =>
         view.FindOthersInService().Where(node => IsUnaware(node, patch, open)).Select(node => node.Name);
 
     private static bool IsUnaware(NodeView node, PatchModule? patch, IReadOnlyList<string> open)

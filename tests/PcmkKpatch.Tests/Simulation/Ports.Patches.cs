@@ -5,6 +5,8 @@ internal sealed partial class SimPorts
 {
     private int _timers;
 
+    DateTimeOffset? IPackages.ReadArrival(PatchModule patch) => node.Disk.Arrival;
+
     BootView IBootStore.Read(PatchModule module) => Call("Boot.Read", () => node.Disk.Boot.Read(module));
 
     string? IBootStore.Stage(PatchModule module) => Words("Boot.Stage", () =>

@@ -54,6 +54,9 @@ internal sealed class SimDisk
     /// </summary>
     public PatchModule? Installed { get; set; } = Patch(1);
 
+    /// <summary>When that patch arrived, by the node's clock. Null if that was long ago.</summary>
+    public DateTimeOffset? Arrival { get; set; }
+
     /// <summary>The patch for <see cref="SimKernel.NewerRelease"/>. Null if there is none.</summary>
     public PatchModule? InstalledForNewer { get; set; } = Patch(1, SimKernel.NewerRelease);
 
