@@ -21,7 +21,12 @@
 %global runtimedir /run/%{name}
 %global cachedir /var/cache/%{name}
 %global sharedir %{_datadir}/%{name}
+%global patchdir %{_prefix}/lib/kpatch
 %global debugdir %{_prefix}/lib/debug
+
+# Calls a function of triggers.lua. An error must not fail the transaction.
+%define call_lua() local ok, why = pcall(function() dofile("%{_libexecdir}/%{name}/triggers.lua").%{1}() end) \
+if not ok then io.stderr:write("pcmk-kpatch: a live patch may be loaded at once: ", tostring(why), "\\n") end
 
 # The compiler strips the programs itself. It writes the debug symbols into separate files, which the debuginfo package
 # contains. rpm must not change the programs: what is packaged is what was tested.
@@ -62,6 +67,8 @@ Requires:       pacemaker-cli >= 2.0.5
 Requires:       systemd
 # insmod and rmmod
 Requires:       kmod
+# timeout, sort and tail in the file triggers
+Requires:       coreutils
 Recommends:     kpatch
 # patch=package
 Recommends:     dnf
@@ -153,6 +160,20 @@ if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || :
 fi
 
+# The package of a live patch loads it in its %%post, and deletes the older patch for the next boot in its %%postun. rpm
+# runs a trigger with a high priority before that scriptlet, and one with a low priority after it.
+%filetriggerin -p <lua> -P 1000000 -- %{patchdir}
+%call_lua before_post
+
+%filetriggerin -p <lua> -P 1 -- %{patchdir}
+%call_lua restore
+
+%filetriggerpostun -p <lua> -P 1000000 -- %{patchdir}
+%call_lua before_postun
+
+%filetriggerpostun -p <lua> -P 1 -- %{patchdir}
+%call_lua restore
+
 %files
 %dir %{_sysconfdir}/%{name}
 %dir %{_licensedir}/%{name}
@@ -164,6 +185,8 @@ fi
 %{_libexecdir}/%{name}/pcmk-kpatch-agent
 %{_libexecdir}/%{name}/after-upgrade
 %{_libexecdir}/%{name}/before-removal
+%{_libexecdir}/%{name}/triggers.lua
+%{_libexecdir}/%{name}/intercept.bash
 %{_sbindir}/pcmk-kpatch
 %dir %{ocfdir}/pcmk
 %{ocfdir}/pcmk/kpatch
@@ -205,6 +228,7 @@ fi
 * Mon Jan 04 2027 The pcmk-kpatch authors - 0.2.0-1
 - A patch is tried under load before a second node gets it. After a failed run,
   a node boots with the patch that it had before.
+- A live patch that dnf or rpm installs is left to a rollout.
 - An upgrade keeps what both earlier releases have stored. See upgrade.md.
 
 * Sun Nov 22 2026 The pcmk-kpatch authors - 0.1.0-1

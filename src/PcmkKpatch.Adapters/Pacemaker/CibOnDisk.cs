@@ -37,6 +37,11 @@ internal static class CibOnDisk
         }
     }
 
+    /// <summary>The whole CIB, with the empty status section that the file lacks. Null if there is no file.</summary>
+    public static TextReader? OpenAll() => Files.ReadIfThere(Path, File.ReadAllText) is { } text
+        ? new StringReader(text.Replace("</cib>", "<status/></cib>", StringComparison.Ordinal))
+        : null;
+
     /// <summary>The value of the nvpair with that id. Null if it is missing or unreadable.</summary>
     public static string? ReadValue(string id) => FactReader.Try(() => ValueIn(ReadStart(), id)).OrNull();
 

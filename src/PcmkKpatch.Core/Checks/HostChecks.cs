@@ -25,7 +25,9 @@ public static class HostChecks
     private const long NeededMebibytes = 64;
     private const long LeastMebibytes = 4;
 
-    public static IEnumerable<Issue> Check(HostView view)
+    /// <param name="view">This node.</param>
+    /// <param name="triggers">If they work, a patch that is installed automatically is left to a rollout.</param>
+    public static IEnumerable<Issue> Check(HostView view, Fact<Triggers>? triggers = null)
     {
         foreach (var (folder, space) in view.Rooms)
         {
@@ -37,10 +39,13 @@ public static class HostChecks
                 yield return Catalogue.DiskSpace.With(bytes >> 20, folder, NeededMebibytes);
         }
 
-        if (!view.Updaters.IsKnown(out var units, out var reason))
-            yield return Catalogue.UpdaterUnknown.With(reason);
-        foreach (var unit in units ?? [])
-            yield return Catalogue.UpdaterEnabled.With(unit);
+        if (triggers != Fact.Known(Triggers.Working))
+        {
+            if (!view.Updaters.IsKnown(out var units, out var reason))
+                yield return Catalogue.UpdaterUnknown.With(reason);
+            foreach (var unit in units ?? [])
+                yield return Catalogue.UpdaterEnabled.With(unit);
+        }
 
         if (!view.ClockIsInStep.IsKnown(out var isInStep, out var whyUnknown))
             yield return Catalogue.ClockUnknown.With(whyUnknown);

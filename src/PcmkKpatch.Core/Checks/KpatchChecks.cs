@@ -10,6 +10,21 @@ namespace PcmkKpatch.Core.Checks;
 /// <param name="Stale">Its files changed after systemd read them.</param>
 public sealed record UnitView(bool Installed, bool Masked, bool Enabled, IReadOnlyList<string> DropIns, bool Stale);
 
+/// <summary>The file triggers of our RPM, which keep a package from loading its live patch.</summary>
+public enum Triggers
+{
+    /// <summary>There are none, but this node does not get its kpatch utility and patches from rpm.</summary>
+    Unneeded,
+
+    /// <summary>This pcmk-kpatch is not from the RPM.</summary>
+    Missing,
+
+    /// <summary>They do not stop the kpatch utility.</summary>
+    Ineffective,
+
+    Working,
+}
+
 /// <summary>What loads live patches on this node.</summary>
 public sealed record KpatchView
 {
@@ -24,6 +39,8 @@ public sealed record KpatchView
     /// that there is none, or that it is excluded.
     /// </summary>
     public required Fact<string?> InUpdates { get; init; }
+
+    public Fact<Triggers> Triggers { get; init; } = Fact.Known(Checks.Triggers.Unneeded);
 }
 
 /// <summary>Is everything that loads live patches installed and configured?</summary>
@@ -39,7 +56,7 @@ public static class KpatchChecks
     [
         .. CheckUtility(view.Utility, policy.Loader),
         .. CheckService(view.Service, policy.Persist),
-        .. CheckUpdates(view.InUpdates),
+        .. CheckUpdates(view.Triggers, view.InUpdates),
     ];
 
     private static IEnumerable<Issue> CheckUtility(Fact<string?> utility, Loader loader)
@@ -78,7 +95,18 @@ public static class KpatchChecks
             yield return Catalogue.KpatchDropIn.With(DropIn);
     }
 
-    // If dnf does not answer, the check for the kernel's patches reports that.
-    private static IEnumerable<Issue> CheckUpdates(Fact<string?> package) =>
-        package.OrNull() is { } name ? [Catalogue.KpatchNotExcluded.With(name)] : [];
+    private static IEnumerable<Issue> CheckUpdates(Fact<Triggers> read, Fact<string?> package)
+    {
+        if (!read.IsKnown(out var triggers, out var unknown))
+            yield return Catalogue.KpatchTriggersUnknown.With(unknown);
+        else if (triggers == Triggers.Working)
+            yield break;
+        else if (triggers == Triggers.Missing)
+            yield return Catalogue.KpatchUnguarded.With("this pcmk-kpatch is not from the RPM");
+        else if (triggers == Triggers.Ineffective)
+            yield return Catalogue.KpatchUnguarded.With("the triggers of pcmk-kpatch do not stop the kpatch utility");
+        // If dnf does not answer, the check for the kernel's patches reports that.
+        if (package.OrNull() is { } name)
+            yield return Catalogue.KpatchNotExcluded.With(name);
+    }
 }

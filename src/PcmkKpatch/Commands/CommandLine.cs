@@ -69,6 +69,7 @@ internal static class CommandLine
         MetricsCommand.Define(services),
         CollectCommand.Define(services),
         KeepOffCommand.Define(services),
+        InterceptCommand.Define(services),
         EndProbationCommand.Define(services),
         RestorePatchCommand.Define(services),
         MigrateCommand.Define(services),

@@ -79,6 +79,26 @@ public sealed class KpatchChecksTests
         Check(s_well with { InUpdates = Fact.Known<string?>("kpatch-patch-1") }).Expect("warning kpatch.not-excluded");
 
     [Test]
+    public void with_our_triggers_no_patch_must_be_excluded() => Check(s_well with
+    {
+        Triggers = Fact.Known(Triggers.Working),
+        InUpdates = Fact.Known<string?>("kpatch-patch-1"),
+    }).Expect();
+
+    // An exclusion does not stop "dnf install FILE".
+    [TestCase(Triggers.Missing)]
+    [TestCase(Triggers.Ineffective)]
+    public void without_our_triggers_an_exclusion_is_not_enough(Triggers triggers) =>
+        Check(s_well with { Triggers = Fact.Known(triggers) }).Expect("warning kpatch.unguarded");
+
+    [Test]
+    public void triggers_that_cannot_be_read_do_not_count() => Check(s_well with
+    {
+        Triggers = Fact.Unknown<Triggers>("oops"),
+        InUpdates = Fact.Known<string?>("kpatch-patch-1"),
+    }).Expect("warning kpatch.triggers-unknown", "warning kpatch.not-excluded");
+
+    [Test]
     public void unreadable_values_are_reported_as_unknown()
     {
         var nothing = new KpatchView
