@@ -9,8 +9,9 @@ namespace PcmkKpatch.Pacemaker;
 /// </summary>
 internal static class CibOnDisk
 {
-    public const string Path = "/var/lib/pacemaker/cib/cib.xml";
+    public const string Path = Folder + "/cib.xml";
 
+    private const string Folder = "/var/lib/pacemaker/cib";
     private const int Chunk = 16 * 1024;
     private const int MostTries = 5;
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
@@ -46,13 +47,21 @@ internal static class CibOnDisk
     public static string? ReadValue(string id) => FactReader.Try(() => ValueIn(ReadStart(), id)).OrNull();
 
     /// <summary>The values of all nvpairs whose ids begin like that. Empty if the file is unreadable.</summary>
-    public static IReadOnlyList<string> ReadValues(string prefix) => FactReader.Try(() =>
+    public static IReadOnlyList<string> ReadValues(string prefix, string file = Path) => FactReader.Try(() =>
     {
         var (values, tag) = (new List<string>(), Encoding.UTF8.GetBytes($"<nvpair id=\"{prefix}"));
-        for (var rest = ReadStart(); rest.IndexOf(tag) is >= 0 and var at; rest = rest[(at + 1)..])
+        for (var rest = ReadStart(file); rest.IndexOf(tag) is >= 0 and var at; rest = rest[(at + 1)..])
             values.Add(ReadAttribute(rest[at..], "value") ?? "");
         return values;
     }).OrNull() ?? [];
+
+    /// <summary>
+    /// The same for the last 100 versions of the file. Pacemaker keeps them beside it: see cib_file_backup() in
+    /// lib/cib/cib_file.c.
+    /// </summary>
+    public static IEnumerable<string> ReadFormerValues(string prefix) =>
+        (FactReader.Try(() => Directory.GetFiles(Folder, "cib-*.raw")).OrNull() ?? [])
+            .SelectMany(file => ReadValues(prefix, file));
 
     /// <summary>
     /// True if Pacemaker has stopped writing the file. After one failed write, for example to a full disk, it does not
@@ -86,10 +95,10 @@ internal static class CibOnDisk
             : throw new ToolFailedException(CibAdmin.Name, null, $"the CIB has no {name}");
 
     // The cluster properties and the nodes come first. The rest of the file may have many megabytes.
-    private static ReadOnlySpan<byte> ReadStart()
+    private static ReadOnlySpan<byte> ReadStart(string file = Path)
     {
         const FileShare Share = FileShare.ReadWrite | FileShare.Delete;
-        using var handle = File.OpenHandle(Path, FileMode.Open, FileAccess.Read, Share);
+        using var handle = File.OpenHandle(file, FileMode.Open, FileAccess.Read, Share);
         var bytes = new byte[Chunk];
         for (var length = 0; ;)
         {
