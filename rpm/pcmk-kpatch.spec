@@ -196,6 +196,8 @@ fi
 %{_unitdir}/multi-user.target.wants/pcmk-kpatch-restore.service
 %{_unitdir}/pcmk-kpatch-metrics.service
 %{_unitdir}/pcmk-kpatch-metrics.timer
+%{_unitdir}/pcmk-kpatch-wake.path
+%{_unitdir}/pcmk-kpatch-wake.service
 %dir %{_unitdir}/kpatch.service.d
 %{_unitdir}/kpatch.service.d/pcmk-kpatch.conf
 %{_presetdir}/85-pcmk-kpatch.preset
