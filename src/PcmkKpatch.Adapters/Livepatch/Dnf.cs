@@ -18,6 +18,9 @@ internal static class Dnf
     // excludepkgs=kpatch-patch* in dnf's configuration keeps live patches out of regular updates. It must not hide them
     // from a rollout.
     private const string WithExcluded = "--disableexcludes=all";
+
+    // Red Hat's repositories let dnf use its metadata for a day. Each node would see a new patch at another time.
+    private const string Refresh = "--refresh";
     private const int Locked = 200;
     private const int LongestReason = 300;
     private static readonly TimeSpan s_queryDeadline = TimeSpan.FromMinutes(3);
@@ -38,10 +41,26 @@ internal static class Dnf
     private static readonly string[] s_fromRepository = ["install", ExitOnLock, "--setopt=install_weak_deps=False"];
 
     /// <summary>
-    /// The newest version of each package that the repositories offer for that kernel. dnf's configuration says how old
-    /// its metadata may be.
+    /// The newest version of each package that the repositories offer for that kernel.
     /// </summary>
-    public static IReadOnlyList<PackageId> Offers(string release) => Query(PatchesFor(release), WithExcluded);
+    public static IReadOnlyList<PackageId> Offers(string release) => Query(PatchesFor(release), WithExcluded, Refresh);
+
+    /// <summary>
+    /// The kernels for which the repositories offer a package with live patches, as uname -r prints them. The package
+    /// may still be empty. Old kernels are among them, because their packages stay in the repositories.
+    /// </summary>
+    public static IReadOnlyList<string> ListKernelsWithPatches()
+    {
+        var answer = Ask([.. DnfOutput.PatchQuery, WithExcluded, Refresh, ExitOnLock], s_queryDeadline);
+        return [.. DnfOutput.ParsePatches(answer.Output).Select(patch => patch.Kernel).Distinct()];
+    }
+
+    /// <summary>Runs a query that must succeed.</summary>
+    public static ToolAnswer Ask(string[] arguments, TimeSpan deadline)
+    {
+        var answer = Tool.TryRun("dnf", arguments, deadline);
+        return answer.ExitCode == 0 ? answer : throw Failed(arguments, answer);
+    }
 
     /// <summary>The same according to the metadata that dnf has, however old it is. Downloads nothing.</summary>
     public static IReadOnlyList<PackageId> CachedOffers(string release) =>
@@ -70,9 +89,7 @@ internal static class Dnf
             "repoquery", .. options, ExitOnLock, "--latest-limit=1", "--whatprovides", capability,
             "--qf", PackageId.Format,
         ];
-        var answer = Tool.TryRun("dnf", arguments, options.Contains(FromCache) ? s_cacheDeadline : s_queryDeadline);
-        if (answer.ExitCode != 0)
-            throw Failed(arguments, answer);
+        var answer = Ask(arguments, options.Contains(FromCache) ? s_cacheDeadline : s_queryDeadline);
         var offers = PackageId.ParseAll(answer.Output);
         var ignored = answer.Errors.Split('\n')
             .FirstOrDefault(line => line.StartsWith("Ignoring repositories", StringComparison.Ordinal));

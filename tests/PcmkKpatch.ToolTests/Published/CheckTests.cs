@@ -33,7 +33,11 @@ internal sealed partial class CheckTests : IDisposable
                 + "DropInPaths=/usr/lib/systemd/system/kpatch.service.d/pcmk-kpatch.conf\\nNeedDaemonReload=no\\n';; "
                 + "*) echo LoadState=not-found;; esac");
         // A repository that has a patch for this kernel. It is not installed, which is a note.
-        _box.Tool("dnf", "echo 'package|kpatch-patch-5_14_0-362_8_1|(none)|1|3.el9_3|x86_64'");
+        _box.Tool("dnf", $"""
+            echo 'package|kpatch-patch-5_14_0-362_8_1|(none)|1|3.el9_3|x86_64'
+            echo "built|$(date '+%F %R')|patches"
+            echo 'kpatch-patch = {Release}'
+            """);
         _box.Tool("rpm", "echo 'package kpatch-patch-5_14_0-362_8_1 is not installed'; exit 1");
         var document = _cib.Xml;
         document.Descendants("primitive")

@@ -16,7 +16,7 @@ internal sealed class PackageNode : IDisposable
     /// <summary>The time since boot.</summary>
     public TimeSpan Uptime { get; set; } = TimeSpan.FromDays(1);
 
-    private string Repository => _folder.At("repository");
+    public string Repository => _folder.At("repository");
 
     private string Key => _folder.At($"gnupg{_keys}/key");
 
