@@ -17,6 +17,13 @@ internal static class Files
     /// <summary>Everybody can read the file, for example an installed kernel module.</summary>
     public const UnixFileMode ForAll = ForRoot | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
+    /// <summary>The limit for a text file. It has room for half a million lines with a CVE each.</summary>
+    public const int LargestText = 16 * MiB;
+
+    /// <summary>The limit for any other file, such as a live patch with its debugging information.</summary>
+    public const int LargestFile = 256 * MiB;
+
+    private const int MiB = 1024 * 1024;
     private const int Page = 4096;
 
     /// <summary>
@@ -117,7 +124,7 @@ internal static class Files
         using var handle = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
         Span<byte> page = stackalloc byte[Page];
         var length = RandomAccess.Read(handle, page, fileOffset: 0);
-        return length < Page ? page[..length].ToArray() : File.ReadAllBytes(path);
+        return length < Page ? page[..length].ToArray() : ReadBytes(path, LargestText);
     }
 
     /// <summary>
@@ -153,18 +160,14 @@ internal static class Files
     }
 
     /// <summary>Reads a file that another program wrote, see <see cref="Open"/>.</summary>
-    public static byte[] ReadBytes(string path)
-    {
-        using var file = Open(path);
-        using var bytes = new MemoryStream();
-        file.CopyTo(bytes);
-        return bytes.ToArray();
-    }
+    /// <exception cref="IOException">Also if it is larger than <see cref="LargestFile"/>.</exception>
+    public static byte[] ReadBytes(string path) => ReadBytes(path, LargestFile);
 
-    /// <summary>Reads a text file that another program wrote, see <see cref="Open"/>.</summary>
+    /// <summary>The same for text. It is UTF-8, unless a byte order mark says otherwise.</summary>
+    /// <exception cref="IOException">Also if it is larger than <see cref="LargestText"/>.</exception>
     public static string ReadText(string path)
     {
-        using var reader = new StreamReader(Open(path));
+        using var reader = new StreamReader(new MemoryStream(ReadBytes(path, LargestText)));
         return reader.ReadToEnd();
     }
 
@@ -212,6 +215,24 @@ internal static class Files
         {
             return Fact.Unknown<T>($"{path} cannot be read: {e.Message}");
         }
+    }
+
+    // A file may grow while it is read, and those of the kernel do not know their length.
+    private static byte[] ReadBytes(string path, int largest)
+    {
+        using var file = Open(path);
+        var expected = file.CanSeek ? file.Length : 0;
+        using var bytes = new MemoryStream(expected <= largest ? (int)expected : 0);
+        var buffer = new byte[4 * Page];
+        while (Math.Max(expected, bytes.Length) <= largest)
+        {
+            var length = file.Read(buffer);
+            if (length == 0)
+                return bytes.Length == bytes.Capacity ? bytes.GetBuffer() : bytes.ToArray();
+            bytes.Write(buffer, 0, length);
+        }
+
+        throw new IOException($"it is larger than the limit of {largest / MiB} MiB");
     }
 
     private static string TemporaryOf(string path) => $"{path}.{Environment.ProcessId}";
