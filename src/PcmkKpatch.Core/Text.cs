@@ -6,27 +6,10 @@ namespace PcmkKpatch.Core;
 /// <summary>Lengths of time and moments, as administrators write and read them.</summary>
 public static class TimeText
 {
-    /// <summary>Reads a duration in the units that Pacemaker accepts. A number without a unit is seconds.</summary>
+    /// <summary>Reads a time limit in the CIB, see <see cref="Durations.ReadAsPacemaker"/>.</summary>
     /// <returns>Null if the text is no duration, or is longer than <paramref name="longest"/>.</returns>
-    internal static TimeSpan? ParseDuration(string text, TimeSpan longest, bool allowDays = false)
-    {
-        var firstLetter = text.AsSpan().IndexOfAnyExceptInRange('0', '9');
-        var digits = firstLetter >= 0 ? firstLetter : text.Length;
-        if (digits is 0 or > 9)
-            return null;
-        TimeSpan? unit = text[digits..] switch
-        {
-            "" or "s" or "sec" => TimeSpan.FromSeconds(1),
-            "m" or "min" => TimeSpan.FromMinutes(1),
-            "h" or "hr" => TimeSpan.FromHours(1),
-            "d" when allowDays => TimeSpan.FromDays(1),
-            _ => null,
-        };
-        if (unit is not { } one)
-            return null;
-        var number = long.Parse(text.AsSpan(0, digits), NumberStyles.None, CultureInfo.InvariantCulture);
-        return number * one.TotalSeconds <= longest.TotalSeconds ? number * one : null;
-    }
+    internal static TimeSpan? ParseDuration(string text, TimeSpan longest) =>
+        Durations.ReadAsPacemaker(text) is { } time && time <= longest ? time : null;
 
     /// <summary>
     /// A duration in at most two units: "3.4 s", "2 min 5 s". A negative one, from clocks that differ, is 0.
@@ -71,36 +54,17 @@ public static class EnumText
     }
 }
 
-/// <summary>Checks what administrators write: parameters that are lists, and small configuration files.</summary>
+/// <summary>What administrators write. The readers of its values are in the folder Input.</summary>
 internal static class AdminText
 {
-    // Parameters are stored in the run's journal, which has limited space.
-    private const int LongestList = 4000;
     private const int LongestFile = 64 * 1024;
 
-    /// <summary>Checks a list, one part after the other. An empty list is valid.</summary>
-    /// <param name="text">The list.</param>
-    /// <param name="separator">The character between two parts.</param>
-    /// <param name="example">A valid list, for the error message.</param>
-    /// <param name="check">Takes one part. Returns what is wrong with it, or null.</param>
-    /// <returns>What is wrong with the first invalid part; null if the list is valid.</returns>
-    public static string? CheckList(string text, char separator, string example, Func<string, string?> check)
-    {
-        if (text.Length > LongestList)
-            return $"it is longer than {LongestList} characters";
-        if (text.Any(char.IsControl))
-            return $"it contains a line break or another control character; write for example {example}";
-        if (string.IsNullOrWhiteSpace(text))
-            return null;
-        foreach (var part in text.Split(separator, StringSplitOptions.TrimEntries))
-        {
-            var problem = part.Length > 0 ? check(part) : $"there is one {separator} too many";
-            if (problem is not null)
-                return $"{problem}; write for example {example}";
-        }
-
-        return null;
-    }
+    /// <summary>
+    /// The text with single spaces between its words, and with hyphens for the dashes that a word processor writes.
+    /// </summary>
+    public static string Normalize(string text) =>
+        string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+            .Replace('\u2011', '-').Replace('\u2013', '-').Replace('\u2014', '-').Replace('\u2212', '-');
 
     /// <summary>Checks a file of lines of words. A # starts a comment. The first line names the format.</summary>
     /// <param name="text">The file's content.</param>

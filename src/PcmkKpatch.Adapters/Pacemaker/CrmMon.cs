@@ -96,6 +96,7 @@ internal sealed record CrmMon
         private bool _isUniqueClone;
         private string _attributesOf = "";
         private string _bundle = "";
+        private string? _clone;
         private string _group = "";
         private string _historyOf = "";
 
@@ -210,6 +211,7 @@ internal sealed record CrmMon
             }
             else if (element.Name == "clone")
             {
+                _clone = element.GetAttribute("id");
                 _isUniqueClone = element.GetAttribute("unique") == "true";
             }
             else if (element.Name == "group")
@@ -222,6 +224,7 @@ internal sealed record CrmMon
                 {
                     Bundle = ancestors.Contains("bundle") ? _bundle : null,
                     Group = ancestors.Contains("group") ? _group : null,
+                    CloneId = ancestors.Contains("clone") ? _clone : null,
                     IsClone = ancestors.Contains("clone"),
                     UniqueInstance = ancestors.Contains("clone") && _isUniqueClone ? element.GetAttribute("id") : null,
                 });

@@ -17,4 +17,10 @@ public static partial class Catalogue
         "upgrade pcmk-kpatch there, or remove the parameter: pcs resource update {resource} {name}=. Then run: "
             + "pcmk-kpatch resume")
     { ActionRequired = true };
+
+    public static readonly IssueKind VersionValueUnknown = new(
+        "version.value-unknown",
+        "pcmk-kpatch 0.1.0 on {nodes} does not understand this spelling of the parameter {name}",
+        "upgrade pcmk-kpatch there, or write it in this way: {command}. Then run: pcmk-kpatch resume")
+    { ActionRequired = true };
 }

@@ -43,14 +43,22 @@ public sealed record GateLevels
     /// <summary>The run reboots the node, so the others must keep quorum without it, and let it join again.</summary>
     public bool NodeReboots { get; init; }
 
-    /// <summary>Reads the parameter: id=level, separated by commas.</summary>
+    /// <summary>Reads the parameter: a list of id=level.</summary>
     /// <returns>Null if any part is wrong. Then <paramref name="error"/> says which, and what to write.</returns>
     public static GateLevels? Parse(string text, out string? error)
     {
         var set = new Dictionary<string, GateLevel>(StringComparer.Ordinal);
-        error = AdminText.CheckList(text, ',', Example, part => Add(part, set));
+        error = Lists.Read(JoinPairs(text), Lists.BetweenNames, Example, part => Add(part, set));
         return error is null ? new GateLevels(set) : null;
     }
+
+    /// <summary>The list without spaces inside of its pairs, so that spaces can separate them.</summary>
+    internal static string JoinPairs(string text) => text.Length > Lists.Longest
+        ? text
+        : string.Join('=', text.Split(['=', ':']).Select(side => side.Trim(' ', '\t', '\u00a0')));
+
+    /// <summary>The parameter in the form that every release reads.</summary>
+    public override string ToString() => string.Join(", ", _set.Select(gate => $"{gate.Key}={gate.Value.Word()}"));
 
     /// <summary>What that issue leads to.</summary>
     public GateLevel LevelOf(Issue issue)
@@ -73,20 +81,29 @@ public sealed record GateLevels
 
     private static string? Add(string part, Dictionary<string, GateLevel> set)
     {
-        var words = part.Split('=', StringSplitOptions.TrimEntries);
-        if (words.Length != 2)
+        if (part.Split('=') is not [var name, var word])
             return $"{AdminText.Quote(part)} is not an issue with a level";
-        if (!Catalogue.IsSettable(words[0]))
-            return $"{AdminText.Quote(words[0])} cannot be set. These can: {string.Join(", ", Catalogue.SettableIds)}";
-        GateLevel? level = words[1] switch
+        if (FindId(name) is not { } id)
         {
-            "refuse" => GateLevel.Refuse,
-            "warn" => GateLevel.Warn,
-            "off" => GateLevel.Off,
+            var hint = Names.FindNearest(name, Catalogue.SettableIds) is { } near ? $" Did you mean {near}?" : "";
+            return $"{AdminText.Quote(name)} cannot be set.{hint} These can: "
+                + string.Join(", ", Catalogue.SettableIds);
+        }
+
+        GateLevel? level = word.ToUpperInvariant() switch
+        {
+            "REFUSE" => GateLevel.Refuse,
+            "WARN" or "WARNING" => GateLevel.Warn,
+            _ when Booleans.Read(word) == false => GateLevel.Off,
             _ => null,
         };
         if (level is null)
-            return $"{AdminText.Quote(words[1])} is not refuse, warn or off";
-        return set.TryAdd(words[0], level.Value) ? null : $"{AdminText.Quote(words[0])} is set twice";
+            return $"{AdminText.Quote(word)} is not refuse, warn or off";
+        var isClear = set.TryAdd(id, level.Value) || set[id] == level;
+        return isClear ? null : $"{AdminText.Quote(name)} is set twice, to different levels";
     }
+
+    // The first question is cheap, and each monitor asks it.
+    private static string? FindId(string name) =>
+        Catalogue.IsSettable(name) ? name : Names.Find(name.Replace('_', '-'), Catalogue.SettableIds);
 }

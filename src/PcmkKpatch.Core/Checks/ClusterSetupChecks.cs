@@ -53,7 +53,7 @@ public static class ClusterSetupChecks
     private static IEnumerable<Issue> CheckWatchdog(
         IReadOnlyDictionary<string, string> properties, ClusterDesign design)
     {
-        if (properties.GetValueOrDefault("have-watchdog") != "true")
+        if (!CibBoolean.IsTrue(properties.GetValueOrDefault("have-watchdog")))
             yield break;
         if (!design.Watchdog.IsKnown(out var timeout, out var unknown))
         {
@@ -81,7 +81,7 @@ public static class ClusterSetupChecks
         var text = properties.GetValueOrDefault("fencing-watchdog-timeout")
             ?? properties.GetValueOrDefault("stonith-watchdog-timeout", "0");
         // A negative value means twice the timeout of sbd.
-        if (text.StartsWith('-'))
+        if (text.TrimStart().StartsWith('-'))
             return null;
         if (TimeText.ParseDuration(text, TimeSpan.FromDays(1)) is not { } wait)
             return Catalogue.SbdUnknown.With($"stonith-watchdog-timeout={text} is not a time");
@@ -94,7 +94,7 @@ public static class ClusterSetupChecks
 
     private static IEnumerable<Issue> CheckVotes(ClusterDesign design, IReadOnlyDictionary<string, string>? properties)
     {
-        if (properties?.GetValueOrDefault("no-quorum-policy") == "ignore")
+        if (properties?.GetValueOrDefault("no-quorum-policy")?.ToUpperInvariant() == "IGNORE")
             yield return Catalogue.QuorumIgnored.With();
         if (!design.Votes.IsKnown(out var view, out var unknown))
             yield return Catalogue.QuorumUnknown.With(unknown);
@@ -148,7 +148,8 @@ public static class StorageSetupChecks
     private static IEnumerable<Issue> CheckQuorum(ClusterConfig config)
     {
         var policy = config.Properties.GetValueOrDefault("no-quorum-policy", "stop");
-        if (policy != "freeze" && config.Storage.Any(resource => resource.IsGfs2))
+        var freezes = policy.Equals("freeze", StringComparison.OrdinalIgnoreCase);
+        if (!freezes && config.Storage.Any(resource => resource.IsGfs2))
             yield return Catalogue.StorageNoQuorumPolicy.With(policy);
     }
 
@@ -160,7 +161,8 @@ public static class StorageSetupChecks
 
     private static IEnumerable<Issue> CheckMonitor(StorageDefinition resource, ClusterConfig config)
     {
-        bool Fences(OperationDefinition monitor) => monitor.WithDefaults(config.OperationDefaults).OnFail == "fence";
+        bool Fences(OperationDefinition monitor) =>
+            monitor.WithDefaults(config.OperationDefaults).OnFail.Equals("fence", StringComparison.OrdinalIgnoreCase);
         var monitors = resource.Operations.Where(operation => operation.Name == "monitor").ToList();
         var wrong = monitors.Count == 0 ? s_monitor : monitors.Find(monitor => !Fences(monitor));
         if (wrong is null)
@@ -189,7 +191,7 @@ public static class StorageSetupChecks
     }
 }
 
-/// <summary>Do all nodes run the same software, and is the agent started on each of them?</summary>
+/// <summary>Do all nodes run the same software and the agent, and do its parameters fit this cluster?</summary>
 public static class FleetSetupChecks
 {
     /// <param name="view">The cluster.</param>
@@ -204,6 +206,7 @@ public static class FleetSetupChecks
         issues.AddRange(view.Nodes.Where(node => !node.IsMember)
             .Select(node => Catalogue.NodeRemote.With(node.Name) with { Node = node.Name }));
         issues.AddRange(WithoutAgent(view, config));
+        issues.AddRange(config is null ? [] : ParameterChecks.CheckMatches(config, view));
         return issues;
     }
 

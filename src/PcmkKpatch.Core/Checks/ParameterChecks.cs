@@ -55,6 +55,36 @@ public static class ParameterChecks
     public static IEnumerable<Issue> CheckNames(AgentDefinition agent) =>
         [.. CheckUnknown(agent), .. CheckMisplaced(agent)];
 
+    /// <summary>The names in order and allow_stranded that match nothing in the cluster.</summary>
+    public static IEnumerable<Issue> CheckMatches(ClusterConfig config, ClusterView view)
+    {
+        if (config.Policy.OrNull() is not { } policy)
+            return [];
+        Issue Describe(string parameter, string name, string kind, IEnumerable<string> known, string lister)
+        {
+            var hint = Names.FindNearest(name, known) is { } near ? $"did you mean {near}?" : $"{lister} lists them.";
+            return Catalogue.AgentNameUnknown.With(parameter, AdminText.Quote(name), kind, hint, config.Agents[0].Id);
+        }
+
+        var members = view.Nodes.Where(node => node.IsMember).Select(node => node.Name);
+        return
+        [
+            .. policy.NodeOrder().FindUnknown(view)
+                .Select(name => Describe("order", name, "member", members, "crm_node -l")),
+            .. ResourceNames.FindUnknown(policy.Stranded(), view)
+                .Select(name => Describe("allow_stranded", name, "resource", ResourceNames.List(view), "pcs resource")),
+        ];
+    }
+
+    /// <summary>Can your own programs be started on this node? None is run.</summary>
+    /// <param name="policy">The parameters.</param>
+    /// <param name="findProblem">Says why the program with that path cannot be started, or returns null.</param>
+    public static IEnumerable<Issue> CheckPrograms(Policy policy, Func<string, string?> findProblem) =>
+        from program in policy.ListPrograms()
+        let problem = findProblem(program.Path)
+        where problem is not null
+        select Catalogue.AgentProgram.With(program.Parameter, problem);
+
     /// <summary>That name is meant for Pacemaker, and not for an agent.</summary>
     internal static bool IsOfPacemaker(string name) => s_ofAnyAgent.Contains(name) || s_metaAttributes.Contains(name)
         || name.StartsWith("CRM_meta_", StringComparison.Ordinal);
@@ -102,8 +132,8 @@ public static class ParameterChecks
             .ThenBy(known => known.Edits).First();
     }
 
-    // For a shell.
-    private static string Quote(string text) =>
+    /// <summary>The text as one word for a shell.</summary>
+    internal static string Quote(string text) =>
         text.All(letter => char.IsAsciiLetterOrDigit(letter) || "_-.,:/=%".Contains(letter, StringComparison.Ordinal))
             ? text
             : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";

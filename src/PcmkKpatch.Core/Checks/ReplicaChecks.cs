@@ -22,7 +22,8 @@ public static class ReplicaChecks
         bool IsHere(string name) => name == node || view.Resources.Any(
             guest => guest.Id == view.Node(name)?.GuestOf && guest.Nodes.Contains(node));
         var primaries = view.Resources.Where(resource => resource.Promoted && resource.Nodes.Any(IsHere));
-        foreach (var primary in primaries.Where(resource => !mayStop.Contains(resource.Bundle ?? resource.Id)))
+        var allowed = ResourceNames.Resolve(mayStop, view);
+        foreach (var primary in primaries.Where(resource => !allowed.Contains(resource.Bundle ?? resource.Id)))
         {
             var replicas = view.Resources.Where(other => other.Active && other.Id == primary.Id)
                 .SelectMany(other => other.Nodes).Where(name => !IsHere(name))

@@ -9,6 +9,7 @@ public sealed record Outage(string Service, bool IsOfPrimary = false)
     public const string Everything = "*";
 
     /// <summary>The parameter allow_stranded names this service.</summary>
+    /// <param name="mayStop">What <see cref="ResourceNames.Resolve"/> made of it.</param>
     public bool IsAllowedBy(IReadOnlyCollection<string> mayStop) =>
         mayStop.Contains(Everything) || mayStop.Contains(Service) || mayStop.Contains(Service.Split(':')[0]);
 
@@ -31,8 +32,10 @@ public sealed class Availability
     // By the name under which the scheduler plans their actions.
     private readonly Dictionary<string, Part> _parts;
     private readonly List<Copy> _copies;
+    private readonly ClusterView _view;
 
-    private Availability(Dictionary<string, Part> parts, List<Copy> copies) => (_parts, _copies) = (parts, copies);
+    private Availability(Dictionary<string, Part> parts, List<Copy> copies, ClusterView view) =>
+        (_parts, _copies, _view) = (parts, copies, view);
 
     public static Availability Of(ClusterView view)
     {
@@ -44,7 +47,7 @@ public sealed class Availability
             from instance in instances.Where(r => r.Active)
             from node in instance.Nodes.Where(node => !lost.Contains(node))
             select new Copy(instances.Key, node, instance.Promoted);
-        return new(counted.ToDictionary(instances => instances.Key, Part.Of), [.. copies]);
+        return new(counted.ToDictionary(instances => instances.Key, Part.Of), [.. copies], view);
     }
 
     /// <summary>
@@ -73,11 +76,15 @@ public sealed class Availability
             mayStop);
 
     // If a service runs nowhere, it goes without saying that it has no primary.
-    private static IReadOnlyList<Outage> Select(IEnumerable<Outage> outages, IReadOnlyCollection<string> mayStop) =>
-    [
-        .. outages.Where(outage => !outage.IsAllowedBy(mayStop)).GroupBy(outage => outage.Service)
-            .Select(ofService => ofService.MinBy(outage => outage.IsOfPrimary)!),
-    ];
+    private IReadOnlyList<Outage> Select(IEnumerable<Outage> outages, IReadOnlyCollection<string> mayStop)
+    {
+        var allowed = ResourceNames.Resolve(mayStop, _view);
+        return
+        [
+            .. outages.Where(outage => !outage.IsAllowedBy(allowed)).GroupBy(outage => outage.Service)
+                .Select(ofService => ofService.MinBy(outage => outage.IsOfPrimary)!),
+        ];
+    }
 
     // The outages that do not exist. A bundle is up if a container, and each kind of resource in it, runs somewhere.
     private List<Outage> FindUp()
@@ -110,7 +117,7 @@ public sealed class Availability
             copies.Add(copy);
         }
 
-        return new(parts, copies);
+        return new(parts, copies, _view);
     }
 
     // A resource that restarts is up again in the end, so the order of the actions in the plan does not matter.
@@ -125,7 +132,7 @@ public sealed class Availability
             .Select(copy => demoted.Contains((copy.Resource, copy.Node)) ? copy with { IsPromoted = false } : copy);
         var added = actions["start"].Concat(actions["migrate_from"]).Concat(actions["promote"])
             .Select(action => new Copy(action.Resource, action.Node, IsPromoted: action.Operation == "promote"));
-        return new(_parts, [.. left, .. added]);
+        return new(_parts, [.. left, .. added], _view);
     }
 
     // "db:1" is an instance of "db", unless the clone is unique.

@@ -197,6 +197,9 @@ public sealed record ResourceView
     /// <summary>The group to which this resource belongs; null if it belongs to none.</summary>
     public string? Group { get; init; }
 
+    /// <summary>The id of the clone to which this resource belongs; null if it belongs to none.</summary>
+    public string? CloneId { get; init; }
+
     /// <summary>It is an instance of a clone.</summary>
     public bool IsClone { get; init; }
 

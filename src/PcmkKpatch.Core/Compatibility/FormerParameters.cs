@@ -51,7 +51,7 @@ public static class FormerParameters
             return Catalogue.AgentValueFormer.With($"{name}={value}", meaning, writeCommand(today));
         }
 
-        var former = string.Join(',', value.Split(',', StringSplitOptions.TrimEntries).Where(IsFormerGate));
+        var former = string.Join(',', SplitGates(value).Where(IsFormerGate));
         return Catalogue.AgentValueFormer.With(
             $"{former} in gates", "it is ignored, because no run checks that", writeCommand(today));
     }
@@ -69,11 +69,13 @@ public static class FormerParameters
 
     private static string RemoveFormerGates(string gates)
     {
-        var parts = gates.Split(',');
-        var kept = Array.FindAll(parts, part => !IsFormerGate(part));
-        return kept.Length == parts.Length ? gates : string.Join(',', kept).Trim(' ');
+        var parts = SplitGates(gates);
+        return parts.Any(IsFormerGate) ? string.Join(',', parts.Where(part => !IsFormerGate(part))) : gates;
     }
 
-    private static bool IsFormerGate(string part) => part.Split('=', StringSplitOptions.TrimEntries)
+    private static IReadOnlyList<string> SplitGates(string gates) =>
+        gates.Length == 0 ? [] : Lists.Split(GateLevels.JoinPairs(gates), Lists.BetweenNames);
+
+    private static bool IsFormerGate(string part) => part.Split('=')
         is ["kernel.kprobes" or "kernel.kprobes-unknown" or "fleet.unknown", "refuse" or "warn" or "off"];
 }

@@ -9,57 +9,103 @@ internal sealed class ParameterReader(Func<string, string?> value)
     private static readonly TimeSpan s_longestTime = TimeSpan.FromHours(24);
     private readonly List<string> _errors = [];
 
+    /// <summary>Reads a value. What it returns has the plain form as its text.</summary>
+    public delegate object? ValueReader(string text, out string? problem);
+
     public IReadOnlyList<string> Errors => _errors;
 
-    public static bool IsPath(string text) => text[0] == '/' && text.Length <= LongestPath && !text.Any(char.IsControl);
+    /// <summary>The values that were read, each in its plain form. Only that form is stored.</summary>
+    public Dictionary<string, string> Plain { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Null if it is no absolute path. A space at its end may belong to the name of the file.</summary>
+    public static string? ReadPath(string text)
+    {
+        var path = text.TrimStart().TrimEnd('\r', '\n');
+        return path is ['/', ..] && path.Length <= LongestPath && !path.Any(char.IsControl) ? path : null;
+    }
 
     /// <param name="parameter">The parameter.</param>
-    /// <param name="problem">Returns what is wrong with a value, or null. It is not called for an empty value.</param>
-    public string Text(Parameter parameter, Func<string, string?> problem)
+    /// <param name="read">It is not called for an empty value.</param>
+    /// <returns>The value in its plain form.</returns>
+    public string Text(Parameter parameter, ValueReader read)
     {
         var text = ValueOf(parameter);
-        if (text.Length > 0 && problem(text) is { } why)
-            Reject(parameter, text, why);
-        return text;
+        if (text == parameter.Default)
+            return Plain[parameter.Name] = text;
+        var result = read(text, out var problem);
+        if (problem is not null)
+        {
+            Reject(parameter, text, problem);
+            return text;
+        }
+
+        // The worker must be able to read it again, and the plain form of a list may be the longer one.
+        var plain = result!.ToString()!;
+        var isTooLong = plain.Length > Math.Max(text.Length, Lists.Longest);
+        return Plain[parameter.Name] = isTooLong ? text.Replace('\n', ';') : plain;
     }
 
     public string? Program(Parameter parameter)
     {
-        var path = Text(parameter, text => IsPath(text) ? null : "write the absolute path of a program");
+        var path = Text(parameter, (string text, out string? problem) =>
+        {
+            problem = ReadPath(text) is null ? "write the absolute path of a program" : null;
+            return ReadPath(text);
+        });
         return path.Length > 0 ? path : null;
     }
 
     public TimeSpan Duration(Parameter parameter, int leastSeconds)
     {
         var text = ValueOf(parameter);
-        if (TimeText.ParseDuration(text, s_longestTime) is { } time && time.TotalSeconds >= leastSeconds)
+        var read = Durations.Read(text, out var problem);
+        if (read is { } time && time.TotalSeconds >= leastSeconds && time <= s_longestTime)
+        {
+            Plain[parameter.Name] = Durations.IsPlain(text) ? text : Durations.Write(time);
             return time;
-        Reject(parameter, text, $"write a time from {leastSeconds}s to 24h, for example 90s or 10min");
+        }
+
+        problem ??= read > s_longestTime ? "that is too long" : "that is too short";
+        Reject(parameter, text, $"{problem}; write a time from {leastSeconds}s to 24h, for example 90s or 10min");
         return TimeSpan.Zero;
     }
 
-    public T Choice<T>(Parameter parameter, (T Choice, string Word)[] words)
+    /// <param name="parameter">The parameter.</param>
+    /// <param name="words">Its choices.</param>
+    /// <param name="ifTrue">What any word for "yes" means. Null if that is not clear.</param>
+    /// <param name="ifFalse">The same for "no".</param>
+    public T Choice<T>(Parameter parameter, (T Choice, string Word)[] words, T? ifTrue = null, T? ifFalse = null)
         where T : struct
     {
         var text = ValueOf(parameter);
-        foreach (var (choice, word) in words)
+        var word = text.Trim();
+        var meant = Booleans.Read(word) switch
         {
-            if (word == text)
-                return choice;
+            true => ifTrue,
+            false => ifFalse,
+            null => word.ToUpperInvariant() is "NONE" or "NEVER" ? ifFalse : null,
+        };
+        foreach (var (choice, plain) in words)
+        {
+            if (!choice.Equals(meant) && !plain.Equals(word, StringComparison.OrdinalIgnoreCase))
+                continue;
+            Plain[parameter.Name] = plain;
+            return choice;
         }
 
         Reject(parameter, text, $"write one of {string.Join(", ", words.Select(pair => pair.Word))}");
         return default;
     }
 
-    /// <summary>The administrator's value, otherwise the default.</summary>
-    public string ValueOf(Parameter parameter) => value(parameter.Name) is { Length: > 0 } text
+    // The administrator's value, otherwise the default.
+    private string ValueOf(Parameter parameter) => value(parameter.Name) is { Length: > 0 } text
         ? Compatibility.FormerParameters.Translate(parameter.Name, text)
         : parameter.Default;
 
     private void Reject(Parameter parameter, string text, string why)
     {
         var shown = text.Length <= LongestPath ? text : text[..100] + "…";
+        Plain[parameter.Name] = text;
         _errors.Add($"{parameter.Name}={shown}: {why}");
     }
 }

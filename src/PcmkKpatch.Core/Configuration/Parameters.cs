@@ -24,7 +24,7 @@ public sealed record Parameter(string Name, string Default, string Brief, string
 public static class Parameters
 {
     /// <summary>The last sentence about each parameter that is a time.</summary>
-    public const string Times = " Write a time such as 90s, 10min or 2h.";
+    public const string Times = " Write a time such as 90s, 10min or 1h30min.";
 
     private const string Package = "package";
 
@@ -155,9 +155,9 @@ public static class Parameters
 
     private static readonly Parameter s_allowStranded = new(
         "allow_stranded", "", "resources that may stay stopped while their node is in standby",
-        "The ids of the resources that may stay stopped while their node is in standby, separated by commas, for "
-        + "example \"report,mail\"; \"*\" stands for all. If crm_simulate predicts that another resource cannot run "
-        + "on any other node, the node is not drained. Empty: none.");
+        "The ids of the resources, groups or clones that may stay stopped while their node is in standby, separated by "
+        + "commas, for example \"report,mail\"; \"*\" stands for all. If crm_simulate predicts that another resource "
+        + "cannot run on any other node, the node is not drained. Empty: none.");
 
     private static readonly Parameter s_gates = new(
         "gates", "", "how single checks (gates) react: refuse, warn or off",
@@ -205,31 +205,7 @@ public static class Parameters
     public static Policy? Parse(Func<string, string?> value, out IReadOnlyList<string> errors)
     {
         var reader = new ParameterReader(value);
-        var policy = new Policy
-        {
-            Patch = reader.Text(s_patch, PatchProblem),
-            Loader = reader.Choice(s_loader, s_loaders),
-            Drain = reader.Choice(s_drain, s_drains),
-            DrainTimeout = reader.Duration(s_drainTimeout, leastSeconds: 1),
-            TransitionTimeout = reader.Duration(s_transitionTimeout, leastSeconds: 1),
-            Soak = reader.Duration(s_soak, leastSeconds: 0),
-            HealthCheck = reader.Program(s_healthCheck),
-            Rollback = reader.Choice(s_rollback, s_rollbacks),
-            ConfirmTimeout = reader.Duration(s_confirmTimeout, leastSeconds: 1),
-            Pause = reader.Duration(s_pause, leastSeconds: 0),
-            Persist = reader.Choice(s_persist, s_persists),
-            Reboot = reader.Choice(s_reboot, s_reboots),
-            Probation = reader.Duration(s_probation, leastSeconds: 0),
-            RetryDelay = reader.Duration(s_retryDelay, leastSeconds: 1),
-            Window = reader.Text(s_window, text => Windows.Parse(text, out var problem) is null ? problem : null),
-            Blackout = reader.Text(s_blackout, text => Blackout.Parse(text, out var problem) is null ? problem : null),
-            TimeZone = reader.Text(s_timeZone, TimeZoneProblem),
-            Order = reader.Text(s_order, text => Order.Parse(text, out var problem) is null ? problem : null),
-            AllowStranded = reader.Text(s_allowStranded, StrandedProblem),
-            Gates = reader.Text(s_gates, text => GateLevels.Parse(text, out var problem) is null ? problem : null),
-            GateCommand = reader.Program(s_gateCommand),
-            Notify = reader.Program(s_notify),
-        };
+        var policy = Read(reader);
         errors = reader.Errors;
         return errors.Count == 0 ? policy : null;
     }
@@ -239,7 +215,16 @@ public static class Parameters
     public static string Text(Func<string, string?> value)
     {
         var reader = new ParameterReader(value);
-        return string.Concat(All.Select(parameter => $"{parameter.Name}={reader.ValueOf(parameter)}\n"));
+        _ = Read(reader);
+        return string.Concat(All.Select(parameter => $"{parameter.Name}={reader.Plain[parameter.Name]}\n"));
+    }
+
+    /// <summary>The value in its plain form: "yes" for "True". Null if the name or the value is wrong.</summary>
+    public static string? Respell(string name, string value)
+    {
+        var reader = new ParameterReader(asked => asked == name ? value : null);
+        _ = Read(reader);
+        return reader.Errors.Count == 0 ? reader.Plain.GetValueOrDefault(name) : null;
     }
 
     public static Policy? FromText(string text, out IReadOnlyList<string> errors)
@@ -255,6 +240,9 @@ public static class Parameters
         return Parse(name => values[name].FirstOrDefault(), out errors);
     }
 
+    public static bool IsDuration(string name) =>
+        All.Any(parameter => parameter.Name == name && Durations.IsPlain(parameter.Default));
+
     public static bool IsPackage(string patch) => patch == Package;
 
     /// <summary>The file that the parameter patch names for that kernel; null for "installed" and "package".</summary>
@@ -269,31 +257,62 @@ public static class Parameters
     /// <summary>The value of the parameter patch that names exactly this file.</summary>
     public static string PatchOf(string path) => path.Replace("%", "%%", StringComparison.Ordinal);
 
-    private static string? PatchProblem(string patch)
+    private static Policy Read(ParameterReader reader) => new()
     {
-        if (patch == s_patch.Default || patch == Package)
-            return null;
-        if (!ParameterReader.IsPath(patch))
-            return "write \"installed\", \"package\" or an absolute path";
-        var rest = patch.Replace("%%", "", StringComparison.Ordinal).Replace("%k", "", StringComparison.Ordinal);
-        return rest.Contains('%', StringComparison.Ordinal)
-            ? "write %k for the kernel's release, or %% for a percent sign"
-            : null;
+        Patch = reader.Text(s_patch, ReadPatch),
+        Loader = reader.Choice(s_loader, s_loaders),
+        Drain = reader.Choice(s_drain, s_drains, ifTrue: DrainMode.Standby, ifFalse: DrainMode.None),
+        DrainTimeout = reader.Duration(s_drainTimeout, leastSeconds: 1),
+        TransitionTimeout = reader.Duration(s_transitionTimeout, leastSeconds: 1),
+        Soak = reader.Duration(s_soak, leastSeconds: 0),
+        HealthCheck = reader.Program(s_healthCheck),
+        // "true" does not say that the node may be rebooted.
+        Rollback = reader.Choice(s_rollback, s_rollbacks, ifFalse: Rollback.None),
+        ConfirmTimeout = reader.Duration(s_confirmTimeout, leastSeconds: 1),
+        Pause = reader.Duration(s_pause, leastSeconds: 0),
+        Persist = reader.Choice(s_persist, s_persists, ifTrue: Persist.Auto, ifFalse: Persist.No),
+        Reboot = reader.Choice(s_reboot, s_reboots, ifTrue: KernelReboot.Yes, ifFalse: KernelReboot.No),
+        Probation = reader.Duration(s_probation, leastSeconds: 0),
+        RetryDelay = reader.Duration(s_retryDelay, leastSeconds: 1),
+        Window = reader.Text(s_window, Windows.Parse),
+        Blackout = reader.Text(s_blackout, Blackout.Parse),
+        TimeZone = reader.Text(s_timeZone, ReadTimeZone),
+        Order = reader.Text(s_order, Order.Parse),
+        AllowStranded = reader.Text(s_allowStranded, ReadStranded),
+        Gates = reader.Text(s_gates, GateLevels.Parse),
+        GateCommand = reader.Program(s_gateCommand),
+        Notify = reader.Program(s_notify),
+    };
+
+    private static string? ReadPatch(string text, out string? problem)
+    {
+        problem = null;
+        if (Names.Find(text.Trim(), [s_patch.Default, Package]) is { } word)
+            return word;
+        var path = ParameterReader.ReadPath(text);
+        var rest = path?.Replace("%%", "", StringComparison.Ordinal).Replace("%k", "", StringComparison.Ordinal);
+        if (rest is null)
+            problem = "write \"installed\", \"package\" or an absolute path";
+        else if (rest.Contains('%', StringComparison.Ordinal))
+            problem = "write %k for the kernel's release, or %% for a percent sign";
+        return path;
     }
 
-    private static string? TimeZoneProblem(string name)
+    private static string? ReadTimeZone(string text, out string? problem)
     {
-        if (name.Length < 100 && TimeZoneInfo.TryFindSystemTimeZoneById(name, out _))
-            return null;
-        return "this node does not know that time zone; write a name that \"timedatectl list-timezones\" shows, "
-            + "for example Europe/Berlin";
+        var zone = TimeZones.Find(text);
+        problem = zone is not null
+            ? null
+            : "this node does not know that time zone; write a name that \"timedatectl list-timezones\" shows, "
+                + "for example Europe/Berlin";
+        return zone?.Id;
     }
 
-    private static string? StrandedProblem(string text) => AdminText.CheckList(
-        text,
-        ',',
-        "\"report,mail\" or \"*\"",
-        id => id.Any(char.IsWhiteSpace) ? $"{AdminText.Quote(id)} is not a resource id; separate ids by commas" : null);
+    private static string ReadStranded(string text, out string? problem)
+    {
+        problem = Lists.Read(text, Lists.BetweenNames, "\"report,mail\" or \"*\"", _ => null);
+        return string.Join(',', Lists.Split(text, Lists.BetweenNames));
+    }
 
     private static Parameter DeclareChoice<T>(
         string name, (T Choice, string Word)[] words, string brief, string full) =>

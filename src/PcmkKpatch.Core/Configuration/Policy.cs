@@ -125,9 +125,16 @@ public sealed record Policy
             NodeReboots = reboots,
         };
 
-    /// <summary>The ids in <see cref="AllowStranded"/>.</summary>
-    public IReadOnlyCollection<string> Stranded() =>
-        AllowStranded.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    /// <summary>Your own programs, each with the parameter that names it.</summary>
+    public IEnumerable<(string Parameter, string Path)> ListPrograms()
+    {
+        (string Parameter, string? Path)[] all =
+            [("health_check", HealthCheck), ("gate_command", GateCommand), ("notify", Notify)];
+        return all.Where(program => program.Path is not null).Select(program => (program.Parameter, program.Path!));
+    }
+
+    /// <summary>The names in <see cref="AllowStranded"/>.</summary>
+    public IReadOnlyCollection<string> Stranded() => Lists.Split(AllowStranded, Lists.BetweenNames);
 }
 
 /// <summary>How a node is drained before the patch is loaded.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace PcmkKpatch.Core.Schedule;
 
 /// <summary>When runs may take place: in the weekly windows, but not in a blackout.</summary>
@@ -59,29 +57,28 @@ public sealed record Timetable(Windows Windows, Blackout Blackout, TimeZoneInfo 
 /// </summary>
 public sealed class Windows
 {
-    private const string Example = "\"Sat,Sun 22:00-04:00; Mon..Fri 01:30-03:00\" or \"daily 22:00-02:00\"";
-    private const int MinutesOfDay = 24 * 60;
-
     // Windows that cover the whole week never close. All others close within two weeks, not one, because daylight
     // saving time may skip exactly the time between two windows.
     private const int DaysLookedAt = 35;
     private static readonly TimeSpan s_forEver = TimeSpan.FromDays(28);
 
-    private static readonly string[] s_days = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
-
     private readonly IReadOnlyList<Weekly> _windows;
+    private readonly string _text;
 
-    private Windows(IEnumerable<Weekly> windows) => _windows = [.. windows.OrderBy(w => w.Start)];
+    private Windows(WindowReader read) => (_windows, _text) = ([.. read.Windows.OrderBy(w => w.Start)], read.Plain);
 
     /// <summary>Reads the parameter "window", for example: Sat,Sun 22:00-04:00; Mon..Fri 01:30-03:00.</summary>
     /// <param name="text">The parameter. Empty for no windows.</param>
     /// <param name="error">What is wrong with which part, and what to write; null if the text is valid.</param>
     public static Windows? Parse(string text, out string? error)
     {
-        var windows = new List<Weekly>();
-        error = AdminText.CheckList(text, ';', Example, part => Add(part, windows));
-        return error is null ? new Windows(windows) : null;
+        var reader = new WindowReader();
+        error = reader.Read(text);
+        return error is null ? new Windows(reader) : null;
     }
+
+    /// <summary>The parameter in its plain form.</summary>
+    public override string ToString() => _text;
 
     /// <summary>
     /// When the current window ends, together with others that touch or overlap it. MaxValue if that never happens;
@@ -108,65 +105,15 @@ public sealed class Windows
                let day = first.AddDays(ahead)
                from window in _windows
                where window.Day == day.DayOfWeek
-               let interval = Interval.Of(day.AddMinutes(window.Start), day.AddMinutes(window.End), zone)
+               let interval = Interval.Of(day + window.Start, day + window.End, zone)
                where interval.Start < interval.End
                select interval;
     }
-
-    private static string? Add(string part, List<Weekly> windows)
-    {
-        // The days end at the first digit.
-        var names = part.TakeWhile(c => !char.IsAsciiDigit(c)).Count();
-        var times = part[names..].Split('-', StringSplitOptions.TrimEntries);
-        if (times.Length != 2)
-            return $"{AdminText.Quote(part)} has no start and end such as 22:00-04:00";
-        if (Minute(times[0]) is not ({ } start and < MinutesOfDay))
-            return $"{AdminText.Quote(times[0])} is not a time from 00:00 to 23:59";
-        if (Minute(times[1]) is not { } end)
-            return $"{AdminText.Quote(times[1])} is not a time from 00:00 to 24:00";
-        if (names == 0)
-            return $"{AdminText.Quote(part)} does not name the days";
-        foreach (var item in part[..names].Split(',', StringSplitOptions.TrimEntries))
-        {
-            if (Days(item) is not { } days)
-                return $"{AdminText.Quote(item)} is not a day (Mon, Tue, Wed, Thu, Fri, Sat, Sun), a range or daily";
-            windows.AddRange(days.Select(day => new Weekly(day, start, end > start ? end : end + MinutesOfDay)));
-        }
-
-        return null;
-    }
-
-    private static IEnumerable<DayOfWeek>? Days(string item)
-    {
-        if (item.Equals("daily", StringComparison.OrdinalIgnoreCase))
-            return Enum.GetValues<DayOfWeek>();
-        var ends = item.Split("..", StringSplitOptions.TrimEntries);
-        if (ends.Length > 2 || Day(ends[0]) is not (>= 0 and var first) || Day(ends[^1]) is not (>= 0 and var last))
-            return null;
-        return Enumerable.Range(first, ((last - first + 7) % 7) + 1).Select(day => (DayOfWeek)(day % 7));
-    }
-
-    private static int Day(string name) =>
-        Array.FindIndex(s_days, day => day.Equals(name, StringComparison.OrdinalIgnoreCase));
-
-    private static int? Minute(string text)
-    {
-        if (text == "24:00")
-            return MinutesOfDay;
-        var culture = CultureInfo.InvariantCulture;
-        var isTime = TimeOnly.TryParseExact(text, "HH:mm", culture, DateTimeStyles.None, out var time);
-        return isTime ? (time.Hour * 60) + time.Minute : null;
-    }
-
-    /// <summary>One window. Start and end are minutes since the midnight with which its day begins.</summary>
-    private readonly record struct Weekly(DayOfWeek Day, int Start, int End);
 }
 
 /// <summary>The days on which no run may take place: whole days in the time of a time zone.</summary>
 public sealed class Blackout
 {
-    private const string Example = "\"2026-12-24..2027-01-02, 2026-11-27\", or for every year \"12-24..12-26\"";
-
     private readonly IReadOnlyList<Days> _days;
 
     private Blackout(IReadOnlyList<Days> days) => _days = days;
@@ -177,11 +124,12 @@ public sealed class Blackout
     public static Blackout? Parse(string text, out string? error)
     {
         var days = new List<Days>();
-        error = AdminText.CheckList(text, ',', Example, part => Add(part, days));
-        if (error is null && CoverEveryYear(days))
-            error = $"it covers every day of the year; write for example {Example}";
+        error = BlackoutReader.Read(text, days);
         return error is null ? new Blackout(days) : null;
     }
+
+    /// <summary>The parameter in the form that every release reads.</summary>
+    public override string ToString() => string.Join(", ", _days);
 
     /// <summary>
     /// When the current blackout ends, together with those that follow it without a gap; null if there is none now.
@@ -210,60 +158,6 @@ public sealed class Blackout
 
             day = next;
         }
-    }
-
-    private static string? Add(string part, List<Days> days)
-    {
-        var ends = part.Split("..", StringSplitOptions.TrimEntries);
-        if (ends.Length > 2)
-            return $"{AdminText.Quote(part)} is neither a date nor a range of two dates";
-        if (ends.FirstOrDefault(end => Read(end) is null) is { } wrong)
-            return $"{AdminText.Quote(wrong)} is not a valid date";
-        var ((first, yearly), (last, lastYearly)) = (Read(ends[0])!.Value, Read(ends[^1])!.Value);
-        if (yearly != lastYearly)
-            return $"only one date of {AdminText.Quote(part)} has a year";
-        if (!yearly && last < first)
-            return $"{AdminText.Quote(part)} ends before it begins";
-        days.Add(new Days(first, last, yearly));
-        return null;
-    }
-
-    private static (DateOnly Day, bool Yearly)? Read(string text)
-    {
-        static DateOnly? Date(string text) =>
-            DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
-                ? date
-                : null;
-        if (Date(text) is { } day)
-            return day.Year is >= 2000 and < 3000 ? (day, false) : null;
-        return Date($"{Days.AnyYear}-{text}") is { } yearly ? (yearly, true) : null;
-    }
-
-    // A free day only in leap years does not count.
-    private static bool CoverEveryYear(List<Days> days)
-    {
-        var newYear = new DateOnly(2001, 1, 1);
-        return Enumerable.Range(0, 365).All(ahead => days.Any(d => d.Yearly && d.Contain(newYear.AddDays(ahead))));
-    }
-
-    /// <summary>
-    /// A range of days, both ends included. A yearly range uses the year <see cref="AnyYear"/> and may continue after
-    /// its end.
-    /// </summary>
-    private sealed record Days(DateOnly First, DateOnly Last, bool Yearly)
-    {
-        /// <summary>A leap year, so that 02-29 is valid.</summary>
-        public const int AnyYear = 2000;
-
-        public bool Contain(DateOnly day)
-        {
-            var date = Yearly ? new DateOnly(AnyYear, day.Month, day.Day) : day;
-            var continuesAfterNewYear = Last < First;
-            return continuesAfterNewYear ? First <= date || date <= Last : First <= date && date <= Last;
-        }
-
-        /// <summary>A later day. The range has no gap between the given day and this one.</summary>
-        public DateOnly After(DateOnly day) => (Yearly ? day : Last).AddDays(1);
     }
 }
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace PcmkKpatch.Core.Schedule;
 
 /// <summary>
@@ -75,74 +73,4 @@ public sealed record Hold
     public override string ToString() => Text;
 
     private static string? OrNull(string value) => value.Length > 0 ? value : null;
-}
-
-/// <summary>Reads a moment that an administrator types: a date, a date and time, or a duration from now.</summary>
-public static class TypedTime
-{
-    private const string Examples = "2026-12-01, 2026-12-01T06:00, 2026-12-01T06:00+01:00, 90min, 2h or 3d";
-    private const int MostYears = 10;
-
-    private static readonly TimeSpan s_century = TimeSpan.FromDays(36525);
-    private static readonly string[] s_withoutOffset = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mm", "yyyy-MM-dd'T'HH:mm:ss"];
-    private static readonly string[] s_withOffset = ["yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ssK"];
-
-    /// <summary>Reads a moment in the past. A duration means that long ago.</summary>
-    /// <param name="text">The text. A date without a time is the midnight at its beginning.</param>
-    /// <param name="now">The current time.</param>
-    /// <param name="zone">The time zone of a time that names none. If its clocks show the time twice, the first one
-    /// counts.</param>
-    /// <param name="error">What is wrong, and what to write; null if the text is valid.</param>
-    public static DateTimeOffset? Past(string text, DateTimeOffset now, TimeZoneInfo zone, out string? error)
-    {
-        var typed = Read(text, now, -1, local => LocalTime.First(local, zone));
-        if (typed is null)
-            error = $"{AdminText.Quote(text)} is not a valid time; write for example {Examples}";
-        else if (typed > now)
-            error = $"{AdminText.Quote(text)} is in the future; write an earlier time, for example {Examples}";
-        else
-            error = null;
-        return error is null ? typed : null;
-    }
-
-    /// <summary>
-    /// Reads the end of a hold, rounded up to a minute. If the clocks show the time twice, the second one counts.
-    /// </summary>
-    public static DateTimeOffset? Future(string text, DateTimeOffset now, TimeZoneInfo zone, out string? error)
-    {
-        var typed = Read(text, now, 1, local => LocalTime.Last(local, zone));
-        if (typed is null)
-            error = $"{AdminText.Quote(text)} is not a valid time; write for example {Examples}";
-        else if (typed <= now)
-            error = $"{AdminText.Quote(text)} is in the past; write a later time, for example {Examples}";
-        else if (typed > now.AddYears(MostYears))
-            error = $"{AdminText.Quote(text)} is too far away; leave it out for a hold without an end";
-        else
-            error = null;
-        return error is null ? RoundUp(typed!.Value) : null;
-    }
-
-    // The end is shown to the minute. The hold must not expire before the minute that is shown.
-    private static DateTimeOffset RoundUp(DateTimeOffset moment)
-    {
-        var rest = moment.UtcTicks % TimeSpan.TicksPerMinute;
-        return rest == 0 ? moment : moment.AddTicks(TimeSpan.TicksPerMinute - rest);
-    }
-
-    private static DateTimeOffset? Read(
-        string text, DateTimeOffset now, int sign, Func<DateTime, DateTimeOffset> inZone)
-    {
-        if (TimeText.ParseDuration(text, s_century, allowDays: true) is { } duration)
-            return now + (sign * duration);
-        var culture = CultureInfo.InvariantCulture;
-        if (DateTime.TryParseExact(text, s_withoutOffset, culture, DateTimeStyles.None, out var local))
-        {
-            // So far away the time zone does not matter, and its rules may not cover the time.
-            var utc = new DateTimeOffset(local, TimeSpan.Zero);
-            return (utc - now).Duration() > s_century ? utc : inZone(local);
-        }
-
-        var style = DateTimeStyles.AssumeUniversal;
-        return DateTimeOffset.TryParseExact(text, s_withOffset, culture, style, out var moment) ? moment : null;
-    }
 }

@@ -7,41 +7,43 @@ public sealed class Order
 {
     private const string Example = "node names such as \"node3,node1\"";
 
-    private readonly string _text;
     private readonly IReadOnlyList<string> _named;
 
-    private Order(string text, IReadOnlyList<string> named) => (_text, _named) = (text, named);
+    private Order(IReadOnlyList<string> named) => _named = named;
 
     /// <summary>Reads the parameter "order".</summary>
-    /// <param name="text">Node names separated by commas, or nothing.</param>
+    /// <param name="text">A list of node names, or nothing.</param>
     /// <param name="error">What is wrong with which part, and what to write; null if the text is valid.</param>
     public static Order? Parse(string text, out string? error)
     {
         var named = new List<string>();
-        error = AdminText.CheckList(text, ',', Example, part => Add(part, named));
-        return error is null ? new Order(text.Trim(), named) : null;
+        error = Lists.Read(text, Lists.BetweenNames, Example, part => Add(part, named));
+        return error is null ? new Order(named) : null;
     }
 
     /// <summary>The first named node among these; null if none of them is named.</summary>
-    public string? First(IReadOnlyCollection<string> nodes) => _named.FirstOrDefault(nodes.Contains);
+    public string? First(IReadOnlyCollection<string> nodes) => FindNamed(nodes).FirstOrDefault();
 
     /// <summary>The named nodes among these come first. The others keep their order.</summary>
-    public IEnumerable<string> Sort(IReadOnlyCollection<string> nodes) => _named.Intersect(nodes).Union(nodes);
+    public IEnumerable<string> Sort(IReadOnlyCollection<string> nodes) => FindNamed(nodes).Union(nodes);
+
+    /// <summary>The names that match no member of the cluster.</summary>
+    public IEnumerable<string> FindUnknown(ClusterView view) => _named.Where(name =>
+        Names.FindNode(name, view.Nodes.Where(node => node.IsMember).Select(node => node.Name)) is null);
 
     /// <summary>One sentence for each named node that is not in the cluster.</summary>
-    public IEnumerable<string> Problems(ClusterView view)
-    {
-        foreach (var name in _named.Where(name => view.Node(name) is not { IsMember: true }))
-        {
-            yield return $"order={_text}: {AdminText.Quote(name)} is not a member of this cluster; "
-                + "crm_node -l lists the names";
-        }
-    }
+    public IEnumerable<string> Problems(ClusterView view) => FindUnknown(view).Select(name =>
+        $"order={this}: {AdminText.Quote(name)} is not a member of this cluster; crm_node -l lists the names");
 
+    /// <summary>The parameter in the form that every release reads.</summary>
+    public override string ToString() => string.Join(',', _named);
+
+    private IEnumerable<string> FindNamed(IReadOnlyCollection<string> nodes) =>
+        _named.Select(name => Names.FindNode(name, nodes)).OfType<string>();
+
+    // Of two places, it is not clear which one you meant.
     private static string? Add(string name, List<string> named)
     {
-        if (name.Any(c => char.IsWhiteSpace(c) || c == ';'))
-            return $"{AdminText.Quote(name)} is not a node name; separate names by commas";
         if (named.Contains(name))
             return $"{AdminText.Quote(name)} appears twice";
         named.Add(name);

@@ -156,21 +156,14 @@ public sealed class GateLevelsTests
     [TestCase("fencing.disabled", "\"fencing.disabled\" is not")]
     [TestCase("warn", "\"warn\" is not")]
     [TestCase("fencing.disabled=warn=off", "\"fencing.disabled=warn=off\" is not")]
-    [TestCase("fencing.disabled=warn drain.failcount=off", "\"fencing.disabled=warn drain.failcount=of\" is not")]
-    [TestCase("fencing.disabled=warn; drain.failcount=off", "\"fencing.disabled=warn; drain.failcount=o\" is not")]
     [TestCase("fencing.disabled=", "\"\" is not refuse, warn or off")]
-    [TestCase("fencing.disabled=Warn", "\"Warn\" is not refuse, warn or off")]
     [TestCase("fencing.disabled=ignore", "\"ignore\" is not refuse, warn or off")]
     [TestCase("fencing.disabled=2", "\"2\" is not refuse, warn or off")]
     [TestCase("fencing.disabled=off\u202e", "\"off?\" is not refuse, warn or off")]
-    [TestCase("fencing.disabled=warn, fencing.disabled=warn", "\"fencing.disabled\" is set twice")]
     [TestCase("fencing.disabled=refuse, fencing.disabled=off", "\"fencing.disabled\" is set twice")]
-    [TestCase("fencing.disabled=warn,", "there is one , too many")]
-    [TestCase(",fencing.disabled=warn", "there is one , too many")]
-    [TestCase("fencing.disabled=warn,,drain.failcount=off", "there is one , too many")]
-    [TestCase(",", "there is one , too many")]
-    [TestCase("fencing.disabled=warn\ndrain.failcount=off", "it contains a line break or another control character")]
-    [TestCase("fencing.disabled=off\0", "it contains a line break or another control character")]
+    [TestCase(",", "it has nothing but separators")]
+    [TestCase("fencing.disable=warn", "\"fencing.disable\" cannot be set. Did you mean fencing.disabled?")]
+    [TestCase("fencing.disabled=off\0", "it contains a control character")]
     public void a_malformed_value_is_reported_with_the_correct_syntax(string text, string why)
     {
         Assert.That(GateLevels.Parse(text, out var error), Is.Null);
@@ -178,7 +171,6 @@ public sealed class GateLevelsTests
     }
 
     [TestCase("=off")]
-    [TestCase("Fencing.disabled=warn")]
     [TestCase("fencing=off")]
     [TestCase("fencing.*=off")]
     [TestCase("*=off")]

@@ -67,22 +67,19 @@ public sealed class ParametersTests
     public void a_timeout_of_zero_is_refused(string parameter) => ExpectError(parameter, "0", "1s");
 
     [TestCase("-1")]
-    [TestCase("+1")]
-    [TestCase("1.5h")]
     [TestCase("25h")]
+    [TestCase("2d")]
+    [TestCase("1h30")]
+    [TestCase("1:30")]
+    [TestCase("1,500s")]
+    [TestCase("5 mango")]
+    [TestCase("P5M")]
     [TestCase("86401")]
     [TestCase("999999999h")]
     [TestCase("9999999999")]
     [TestCase("99999999999999999999999999")]
     [TestCase("s")]
     [TestCase("min")]
-    [TestCase("1 s")]
-    [TestCase(" 1s")]
-    [TestCase("1s ")]
-    [TestCase("1d")]
-    [TestCase("1S")]
-    [TestCase("1ms")]
-    [TestCase("PT5M")]
     [TestCase("١s")]
     [TestCase("1s\0")]
     public void an_invalid_duration_is_reported(string text)
@@ -99,7 +96,7 @@ public sealed class ParametersTests
     [Test]
     public void all_errors_are_reported_at_once()
     {
-        Parameters.Parse(_ => "? ?", out var errors);
+        Parameters.Parse(_ => "?\0", out var errors);
 
         Assert.That(errors, Has.Count.EqualTo(Parameters.All.Count));
     }
@@ -117,7 +114,7 @@ public sealed class ParametersTests
         }
     }
 
-    [TestCase("loader", "Kernel", "auto, kpatch, kernel")]
+    [TestCase("loader", "insmod", "auto, kpatch, kernel")]
     [TestCase("loader", "0", "auto, kpatch, kernel")]
     [TestCase("rollback", "true", "none, reboot")]
     [TestCase("persist", "always", "auto, no")]
@@ -139,17 +136,14 @@ public sealed class ParametersTests
     public void a_valid_list_is_accepted(string parameter, string text) =>
         Assert.That(With(parameter, text), Is.Not.Null);
 
-    [TestCase("window", "22:00-02:00", "daily 22:00-02:00")]
     [TestCase("window", "Sun 22:00", "daily 22:00-02:00")]
     [TestCase("blackout", "12-32", "12-24..12-26")]
     [TestCase("blackout", "2026-12-26..2026-12-24", "12-24..12-26")]
     [TestCase("timezone", "Moon/Tycho", "Europe/Berlin")]
     [TestCase("timezone", " ", "Europe/Berlin")]
     [TestCase("timezone", "../../../etc/passwd", "Europe/Berlin")]
-    [TestCase("order", "node3 node1", "node3,node1")]
     [TestCase("order", "node1,node1", "node3,node1")]
-    [TestCase("allow_stranded", "report mail", "report,mail")]
-    [TestCase("allow_stranded", "report,", "report,mail")]
+    [TestCase("allow_stranded", ",", "report,mail")]
     [TestCase("gates", "fencing.disabled=maybe", "fencing.disabled=warn")]
     public void a_malformed_list_is_reported_with_an_example(string parameter, string text, string example) =>
         ExpectError(parameter, text, example);
@@ -166,9 +160,18 @@ public sealed class ParametersTests
             foreach (var lineBreak in (string[])["\n", "\r\n", "\r", "\0", "\v", "\u0085"])
             {
                 var text = $"{Good(parameter.Name)}{lineBreak}rollback=reboot";
+                string? Value(string name) => name == parameter.Name ? text : null;
 
-                Assert.That(
-                    Parameters.Parse(name => name == parameter.Name ? text : null, out var errors), Is.Null, text);
+                // In a list of names, it only separates two of them.
+                if (parameter.Name is "order" or "allow_stranded" && lineBreak is "\n" or "\r\n" or "\r")
+                {
+                    var read = Parameters.FromText(Parameters.Text(Value), out _);
+                    Assert.That(read, Is.EqualTo(With(parameter.Name, $"{Good(parameter.Name)},rollback=reboot")));
+                    Assert.That(read!.Rollback, Is.EqualTo(Rollback.None));
+                    continue;
+                }
+
+                Assert.That(Parameters.Parse(Value, out var errors), Is.Null, text);
                 Assert.That(errors.Single(), Does.StartWith($"{parameter.Name}={text}: "));
             }
         }
@@ -193,7 +196,8 @@ public sealed class ParametersTests
                 var written = Parameters.Text(name => name == parameter.Name ? text : null);
                 Assert.That(Parameters.FromText(written, out var errors), Is.EqualTo(policy), text);
                 Assert.That(errors, Is.Empty);
-                taken.Add(parameter.Name);
+                if (!text.Contains(';'))
+                    taken.Add(parameter.Name);
             }
         }
 

@@ -54,7 +54,7 @@ public sealed class PathParametersTests
 
     [TestCase("patch.ko")]
     [TestCase("./patch.ko")]
-    [TestCase("Installed")]
+    [TestCase("newest")]
     [TestCase("/srv/%n.ko")]
     [TestCase("/srv/100%.ko")]
     [TestCase("/srv/patch.ko%")]

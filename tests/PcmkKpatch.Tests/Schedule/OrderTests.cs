@@ -15,6 +15,8 @@ public sealed class OrderTests
     [TestCase("node9", "node1 node3", null)]
     [TestCase("", "node1 node3", null)]
     [TestCase("node1", "", null)]
+    [TestCase("NODE2 node1", "node1 node2", "node2")]
+    [TestCase("node2", "node1.example.org node2.example.org", "node2.example.org")]
     public void the_first_named_node_that_is_due_is_next(string text, string due, string? next) =>
         Assert.That(Of(text).First(Names(due)), Is.EqualTo(next));
 
@@ -27,7 +29,6 @@ public sealed class OrderTests
         "order=node9,node1: \"node9\" is not a member of this cluster; crm_node -l lists the names")]
     [TestCase(
         "remote1", "order=remote1: \"remote1\" is not a member of this cluster; crm_node -l lists the names")]
-    [TestCase("Node1", "order=Node1: \"Node1\" is not a member of this cluster; crm_node -l lists the names")]
     public void an_unknown_node_is_reported(string text, string problem) =>
         Assert.That(Of(text).Problems(s_view), Is.EqualTo((string[])[problem]));
 
@@ -35,12 +36,8 @@ public sealed class OrderTests
     [TestCase("node3,node1")]
     public void members_are_accepted(string text) => Assert.That(Of(text).Problems(s_view), Is.Empty);
 
-    [TestCase("node1 node2", "\"node1 node2\" is not a node name")]
-    [TestCase("node1; node2", "\"node1; node2\" is not a node name")]
     [TestCase("node1,node1", "\"node1\" appears twice")]
-    [TestCase("node1,,node2", "there is one , too many")]
-    [TestCase("node1,", "there is one , too many")]
-    [TestCase("node1\nnode2", "another control character")]
+    [TestCase("node1\0", "a control character")]
     public void a_malformed_value_is_reported_with_an_example(string text, string problem)
     {
         Assert.That(Order.Parse(text, out var error), Is.Null);

@@ -37,6 +37,19 @@ public sealed class OlderNodeTests
     }
 
     [Test]
+    public void a_spelling_that_an_older_node_cannot_read_halts_the_rollout_and_its_plain_form_is_named()
+    {
+        var story = Mixed();
+        Set(story, "soak", "1 Minute");
+        story.Until(() => story.Token.State == TokenState.Halted, "it is halted");
+
+        var ports = story.A.Worker.Ports;
+        var issue = VersionChecks.FindIgnoredParameter(story.Token, ports.Cluster, ports.Forecast.Config);
+        Assert.That(issue?.Id, Is.EqualTo("version.value-unknown"));
+        Assert.That(issue?.Remedy, Does.Contain("pcs resource update kpatch soak=1min"));
+    }
+
+    [Test]
     public void it_is_halted_again_if_you_resume_it_on_the_older_node()
     {
         var story = HaltedByParameter();
@@ -111,9 +124,10 @@ public sealed class OlderNodeTests
         return story.Until(() => story.Token.State == TokenState.Halted, "it is halted");
     }
 
-    private static void Set(Story story, string name)
+    private static void Set(Story story, string name, string value = "1")
     {
-        var agent = new AgentDefinition { Id = "kpatch", Parameters = new Dictionary<string, string> { [name] = "1" } };
+        var parameters = new Dictionary<string, string> { [name] = value };
+        var agent = new AgentDefinition { Id = "kpatch", Parameters = parameters };
         story.World.Config = Views.Config with { Agents = [agent] };
         story.World.Admin.ChangeParameters(story.World.Policy);
     }
