@@ -3,7 +3,7 @@ namespace PcmkKpatch.Core;
 public static partial class Catalogue
 {
     // Without its scriptlets, the package does not load the patch at once, on a node with active resources.
-    private const string InstallPatch =
+    internal const string InstallPatch =
         "dnf --setopt=tsflags=noscripts install --best --disableexcludes=all \"kpatch-patch = $(uname -r)\"";
 
     private const string ReinstallPackage = "dnf --setopt=tsflags=noscripts reinstall --disableexcludes=all";
@@ -106,11 +106,11 @@ public static partial class Catalogue
     { ActionRequired = true };
 
     public static readonly IssueKind PatchQuarantined = new(
-        "patch.quarantined", "this node crashed while {patch} was on probation", AllowPatch)
+        "patch.quarantined", "this node failed while {patch} was on probation", AllowPatch)
     { ActionRequired = true };
 
     public static readonly IssueKind PatchQuarantinedElsewhere = new(
-        "patch.quarantined-elsewhere", "{node} crashed while {patch} was on probation", AllowPatch)
+        "patch.quarantined-elsewhere", "{node} failed while {patch} was on probation", AllowPatch)
     { ActionRequired = true, IsReportedElsewhere = true };
 
     public static readonly IssueKind PatchSameName = new(

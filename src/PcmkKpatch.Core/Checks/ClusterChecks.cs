@@ -65,7 +65,8 @@ public static class TokenChecks
                 yield return Catalogue.TokenHeld.With(token.Node, token.Since);
                 break;
             case TokenState.Parked:
-                yield return Catalogue.TokenParked.With(token.Node, token.Since, token.Reason);
+                var parked = Catalogue.TokenParked.With(token.Node, token.Since, token.Reason);
+                yield return parked with { Remedy = ParkedAdvice.Find(token.Node, token.Reason) };
                 break;
             case TokenState.Halted:
                 var halted = Catalogue.TokenHalted.With(token.Node, token.Since, token.Reason);

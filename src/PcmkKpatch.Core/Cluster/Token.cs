@@ -28,7 +28,7 @@ public enum TokenUse
     /// <summary>It takes part in a rehearsal. Perhaps no rollout was ever allowed.</summary>
     Rehearsal,
 
-    /// <summary>It is rebooting into a newer kernel. So it is down for a while, and that is no crash.</summary>
+    /// <summary>It is rebooting, into a newer kernel or as a rollback. So it is down, and that is no crash.</summary>
     Reboot,
 }
 
@@ -38,7 +38,8 @@ public enum TokenUse
 /// </summary>
 public sealed record Token
 {
-    private const int LongestReason = 160;
+    // Enough for the whole reason, because other nodes only know it from here.
+    private const int LongestReason = 1000;
     private const string NextWord = "next";
 
     private Token(TokenState state, string text) => (State, Text) = (state, text);

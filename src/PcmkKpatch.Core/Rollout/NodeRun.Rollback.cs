@@ -21,6 +21,7 @@ public sealed partial class NodeRun
         // Up to version 256, systemd interrupts an update of packages. A node that reboots twice is no problem here.
         if (ports.Host.FindInhibitor() is { } inhibitor && inhibitor.Id == Catalogue.RebootInhibited.Id)
             return StepResult.Wait(run, s_idlePoll, inhibitor.Why);
+        AnnounceRollback(run);
         ports.Cluster.BumpCibVersion();
         // You do not want a newer kernel that was installed meanwhile to start now. If the boot loader cannot start the
         // running one again, a reboot is still better than this kernel.
@@ -32,6 +33,12 @@ public sealed partial class NodeRun
         ports.Host.Reboot();
         return StepResult.Wait(run, s_minute, $"rebooting {run.Node}: {run.Reason}");
     }
+
+    // Otherwise the other nodes would report that this one is lost. The token still names the patch, because the node
+    // may never come back (law 7). A rollback must not wait for this.
+    private void AnnounceRollback(Run run) => _ = Fact.Try(() =>
+        ports.Tokens.Read() is { State: TokenState.Held, IsReboot: false } token && token.IsHeldBy(run.Node, run.Id)
+        && ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, TokenUse.Reboot, token.Build)));
 
     // Null if the unhealthy node may be rebooted now. If it must not be rebooted, it is parked.
     private StepResult? WaitBeforeRollback(Run run)
@@ -67,7 +74,7 @@ public sealed partial class NodeRun
 
     private StepResult WaitOrPark(Run run, Issue issue) => MayPass(issue)
         ? StepResult.Wait(run, s_idlePoll, issue.Why)
-        : LeaveParked(run with { Reason = $"{run.Reason}; not rebooted, because {issue}. Fix that first" });
+        : LeaveParked(run with { Reason = ParkedAdvice.DescribeRefusedRollback(run.Reason, issue) });
 
     // Without a DC, it is unknown whether another node is down. Usually, a new one is elected within seconds. And a
     // tool that has failed may answer the next time.

@@ -9,7 +9,7 @@ internal sealed record Ending(Verdict Verdict, string Reason)
     /// <param name="what">What its node did.</param>
     public static Ending OfTrial(Trial trial, string what) => new(
         Verdict.TrialFailed,
-        $"{trial.Node} {what} in its trial under load with {trial.Subject}, so no other node gets that");
+        $"{trial.Node} {what}{Blame.InTrial}{trial.Subject}, so no other node gets that");
 }
 
 /// <summary>Why a run must end, or its node must return early: you, a lost node, or a service that is down.</summary>

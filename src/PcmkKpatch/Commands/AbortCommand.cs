@@ -68,7 +68,9 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
     {
         if (FactReader.Try(tokens.Read).OrNull() is not { State: TokenState.Halted } token)
             return;
-        var next = token.IsFailedRehearsal
+        // If the run had failed before, "resume" alone would give its patch to the next node.
+        var hasFailed = FactReader.Try(new EndedRuns().Last).OrNull() is { Verdict: not Verdict.Aborted };
+        var next = token.IsFailedRehearsal || hasFailed
             ? "See how to continue: pcmk-kpatch status"
             : "To let it continue: pcmk-kpatch resume";
         Terminal.Print($"The rollout is halted. {next}");

@@ -110,13 +110,13 @@ public sealed class TokenTests
     {
         var token = Token.Halted("n", "r", "b", s_since, new string('x', 5000));
 
-        Assert.That(token.Reason, Is.EqualTo(new string('x', 160) + "…"));
+        Assert.That(token.Reason, Is.EqualTo(new string('x', 1000) + "…"));
     }
 
     [Test]
     public void a_reason_that_was_cut_inside_a_character_can_be_parsed()
     {
-        var token = Token.Halted("n", "r", "b", s_since, new string('x', 159) + "😀😀");
+        var token = Token.Halted("n", "r", "b", s_since, new string('x', 999) + "😀😀");
 
         Assert.That(Token.Parse(token.Text).State, Is.EqualTo(TokenState.Halted));
     }

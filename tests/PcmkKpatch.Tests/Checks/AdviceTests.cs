@@ -1,0 +1,106 @@
+using NUnit.Framework;
+
+namespace PcmkKpatch.Tests.Checks;
+
+/// <summary>The next step fits the present state.</summary>
+public sealed class AdviceTests
+{
+    private const string Resume = "pcmk-kpatch resume";
+    private const string Clear = "pcmk-kpatch quarantine --clear";
+
+    private static readonly DateTimeOffset s_now = Views.Run.Started;
+    private static readonly Token s_halted = Token.Halted("a", "r", "b", s_now, "it failed");
+    private static readonly Quarantine s_bad = new("a", "b", "kpatch_1_1", "abcd", s_now);
+    private static readonly PatchModule s_newer = Views.Module with { Name = "kpatch_1_2", BuildId = "ef01" };
+
+    [Test]
+    public void a_rehearsal_is_only_advised_if_nothing_was_tried_yet()
+    {
+        NodeView Rehearsed(NodeView node) => node.Publishing((AttributeNames.Rehearsal, "3f2a rehearsed"));
+        var fresh = new RolloutAdvice(Views.Cluster, null, []);
+        var half = fresh with { View = fresh.View.With("a", Rehearsed) };
+
+        Assert.That(half.HowToAllow(), Does.Contain("pcmk-kpatch rehearse").And.EndWith(Resume));
+        Assert.That((half with { View = half.View.With("b", Rehearsed) }).HowToAllow(), Does.Not.Contain("rehearse"));
+        Assert.That(After(Verdict.Patched).HowToAllow(), Does.Not.Contain("rehearse").And.Not.Contain("report"));
+        Assert.That(After(Verdict.Stalled).HowToAllow(), Does.Contain("report").And.Not.Contain("rehearse"));
+    }
+
+    [Test]
+    public void each_halt_names_a_command_that_shows_its_cause([Values] Verdict verdict) => Assert.That(
+        After(verdict).HowToContinue(),
+        verdict == Verdict.Aborted
+            ? Is.EqualTo($"let the rollout continue: {Resume}")
+            : Does.Match($": (journalctl|pcmk-kpatch|crm_mon|df) .*Then .*: {Resume}$"));
+
+    [Test]
+    public void after_a_failed_trial_you_look_at_the_patched_node()
+    {
+        var failed = Token.Halted("a", "r", "b", s_now, $"b became unhealthy{Blame.InTrial}kpatch_1_1");
+
+        Assert.That((After(Verdict.TrialFailed) with { Token = failed }).HowToContinue(), Does.StartWith("on b, "));
+    }
+
+    [Test]
+    public void after_a_failed_rehearsal_a_hold_comes_first() => Assert.That(
+        new RolloutAdvice(Views.Cluster, Token.Halted("a", "r", "b", s_now, "x", TokenUse.Rehearsal), [])
+            .HowToContinue(),
+        Is.EqualTo(TokenChecks.HowToRehearseAgain));
+
+    [Test]
+    public void a_quarantine_leaves_out_the_steps_that_are_done()
+    {
+        NodeView Patched(NodeView node) => node.Publishing((AttributeNames.Patch, s_newer.Name));
+        var crashed = After(Verdict.NodeDown) with { Quarantines = [s_bad], Installed = Views.Module };
+        var installed = crashed with { Installed = s_newer };
+        var half = crashed with { Token = Token.Free, View = crashed.View.With("a", Patched) };
+        var all = half with { View = half.View.With("b", Patched) };
+
+        Assert.That(crashed.HowToContinue(), Does.Match($"-b -1.*install a newer.*{Resume}.*{Clear} && {Resume}$"));
+        Assert.That(installed.HowToContinue(), Does.Match($"^a newer patch is installed.*{Resume}.*{Clear}$"));
+        Assert.That(half.HowToEndQuarantine(), Does.Contain("When all nodes have it").And.Not.Contain(Resume));
+        Assert.That(all.HowToEndQuarantine(), Does.Match($"^all nodes have a newer patch[^.]*: {Clear}$"));
+    }
+
+    [Test]
+    public void an_earlier_quarantine_does_not_hide_why_another_patch_has_failed() => Assert.That(
+        (After(Verdict.Stalled) with { Quarantines = [s_bad with { Build = "0123" }] }).HowToContinue(),
+        Is.EqualTo(After(Verdict.Stalled).HowToContinue()));
+
+    [Test]
+    public void a_parked_node_is_only_rebooted_if_the_cluster_is_complete_now()
+    {
+        var offline = Views.Cluster.With("b", node => node with { Online = false });
+        var refused = ParkedAdvice.DescribeRefusedRollback("oops", Catalogue.ClusterMemberOffline.With("b"));
+
+        Assert.That(ParkedAdvice.Find("a", "oops", offline), Does.Match("^do not reboot a yet.*: pcs cluster start b"));
+        Assert.That(ParkedAdvice.Find("a", refused), Does.StartWith("do not reboot a yet").And.Not.Contain("{"));
+        Assert.That(ParkedAdvice.Find("a", refused, Views.Cluster), Does.Not.Contain("do not").And.Contain("reboot"));
+    }
+
+    [TestCase("reboot.cluster-disabled", ": pcs cluster enable a. After that")]
+    [TestCase("reboot.wait-for-all", "pcs quorum update wait_for_all=1")]
+    [TestCase("survivable.quorum", "add a quorum device")]
+    [TestCase("reboot.unit-enabled", "run on a: pcmk-kpatch check")]
+    [TestCase("of-a.later-version", "run on a: pcmk-kpatch check")]
+    public void what_has_prevented_a_rollback_is_fixed_before_a_reboot(string id, string step)
+    {
+        var reason = ParkedAdvice.DescribeRefusedRollback("oops (W)", new Issue(id, "it is unsafe", "run evil"));
+
+        Assert.That(
+            ParkedAdvice.Find("a", reason, Views.Cluster),
+            Does.StartWith("do not reboot a yet").And.Contain(step).And.Not.Contain("evil"));
+    }
+
+    [TestCase("unhealthy after the reboot: oops; rebooted, but it started 5.14.0-2 again", true)]
+    [TestCase("a crashed in phase soak. a runs 5.14.0-2 again", true)]
+    [TestCase("unhealthy after the load: oops", false)]
+    public void a_bad_kernel_must_not_start_again(string reason, bool isKernel) =>
+        Assert.That(ParkedAdvice.Find("a", reason).Contains("--set-default"), Is.EqualTo(isKernel));
+
+    private static RolloutAdvice After(Verdict verdict)
+    {
+        var run = RunSummary.Of(Views.Run with { Verdict = verdict, Patch = Views.Module });
+        return new(Views.Cluster, s_halted, [new NodeHistory("a", [run])]);
+    }
+}
