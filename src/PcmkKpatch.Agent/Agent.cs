@@ -39,6 +39,14 @@ internal sealed class Agent(ILogger log)
             return Fail(ExitCode.Unimplemented, $"no action \"{action}\": {Known}");
         }
 
+        var result = ExecuteSafely(action);
+        if (result == ExitCode.Degraded)
+            _ = Attempt.Run(() => Files.Write(Paths.Degraded, ""));
+        return result;
+    }
+
+    private ExitCode ExecuteSafely(string action)
+    {
         try
         {
             return action == "stop" ? Stop() : ExecuteWithPolicy(action);
@@ -157,7 +165,12 @@ internal sealed class Agent(ILogger log)
         // A new connection to the node does not stop the agent. It is only probed again.
         if (OcfEnvironment.IsProbe)
             Publisher.NoteRestart();
-        return RemoteNode.Publish(_kernel, Publisher, policy, log) ? AgentCycle.YouMustAct : null;
+        if (RemoteNode.Publish(_kernel, Publisher, policy, log))
+            return AgentCycle.YouMustAct;
+        // A remote node has no copy of the CIB, so it does not know the token.
+        if (!OcfEnvironment.IsProbe)
+            Cycle.CleanUp(token: null);
+        return null;
     }
 
     private ExitCode Stop()

@@ -24,6 +24,8 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
 
     public TimeSpan TimeSinceSelfCheck => AgeOf(Paths.SelfChecked);
 
+    public bool WasDegraded => File.Exists(Paths.Degraded);
+
     private static string ByHand => $"{Caller.Name}{WorkerUnit.ByHand}";
 
     public StoredCib ReadCib() => CibOnDisk.Read();
@@ -83,6 +85,13 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
     {
         Files.Write(Paths.SelfChecked, "");
         SystemdRun.StartSelfCheck();
+    }
+
+    public void StartCleanup()
+    {
+        if (OcfEnvironment.Resource is { } resource)
+            SystemdRun.StartCleanup(resource, host.Node);
+        File.Delete(Paths.Degraded);
     }
 
     public void Announce(Notice notice, Policy policy)

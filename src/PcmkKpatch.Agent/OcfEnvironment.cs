@@ -20,6 +20,9 @@ internal static class OcfEnvironment
     /// <summary>This node's name in the cluster.</summary>
     public static string Node => Read("OCF_RESKEY_CRM_meta_on_node") ?? Environment.MachineName;
 
+    /// <summary>The id of the agent's resource, without the number of its instance. Null if it is not known.</summary>
+    public static string? Resource => Read("OCF_RESOURCE_INSTANCE")?.Split(':')[0];
+
     /// <summary>How long the operation may take; null if Pacemaker does not say.</summary>
     public static TimeSpan? Timeout
     {

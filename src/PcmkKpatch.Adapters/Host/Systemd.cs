@@ -184,6 +184,16 @@ internal static class SystemdRun
         "--property=RuntimeMaxSec=300", Path.Combine(AppContext.BaseDirectory, "pcmk-kpatch"), "self-check",
     ]);
 
+    /// <summary>
+    /// Deletes the failed actions of a resource on a node. The cluster waits for its operation in progress, so that
+    /// operation cannot do this itself.
+    /// </summary>
+    public static void StartCleanup(string resource, string node) => Start(
+    [
+        "--unit=pcmk-kpatch-cleanup.service", "--description=Cleanup of a problem of pcmk-kpatch that is over",
+        "--property=RuntimeMaxSec=120", "crm_resource", "--cleanup", $"--resource={resource}", $"--node={node}",
+    ]);
+
     private static void Start(IReadOnlyList<string> unit, TimeSpan? deadline = null)
     {
         string[] arguments = ["--quiet", "--no-block", "--collect", .. unit];

@@ -73,7 +73,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
         if (!workerRuns)
             Publish(seen);
         StartSelfCheckIfDue(cib.Token);
-        var isOverdue = ReportOtherRun(cib.Token, policy);
+        ReportOtherRun(cib.Token, policy);
         // A worker that hangs cannot report it. Its node may be in standby, and all other nodes wait for it.
         if (workerRuns && node.FindStuckWorker() is { } stuck)
         {
@@ -83,10 +83,24 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
 
         if (!workerRuns && WorkerStart.IsNeeded(node, seen) && TryStartWorker() is { } failure)
             return failure;
-        // Our standby may keep the agent stopped on the parked node. Then only other nodes can show it in crm_mon.
-        var isParked = cib.Token is { State: TokenState.Parked };
-        var isLeftInStandby = cib.InOurStandby.Any(other => cib.Token?.HasRunOn(other) != true);
-        return isOverdue || node.ReadRequiredAction() is not null || isParked || isLeftInStandby ? YouMustAct : null;
+        // Only the node that has the problem shows it in "pcs status". Those that wait for it are healthy.
+        var hasOwnProblem = node.ReadRequiredAction() is { } why && !Blame.IsOnlyWaiting(why);
+        if (hasOwnProblem || Blame.FindFailedNode(cib.Token) == node.Host.Node)
+            return YouMustAct;
+        if (!isProbe)
+            CleanUp(cib.Token);
+        return null;
+    }
+
+    /// <summary>
+    /// The problem is over, but Pacemaker would show it as a failed action for good. A cleanup makes it probe the agent
+    /// again, and that could delay the services that a run moves. So it waits until no run is under way.
+    /// </summary>
+    public void CleanUp(Token? token)
+    {
+        if (token is not { State: TokenState.Held } && node.WasDegraded
+            && Failures.Catch(node.StartCleanup) is { } failure)
+            node.Warn($"the failed actions of the agent were not cleaned up: {failure}");
     }
 
     private void Publish(MonitorView seen)
@@ -104,25 +118,24 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
     }
 
     // A node that hangs in its run, or does not return from its reboot, cannot report it. Neither can one that has
-    // crashed, and it may never come back. Returns true if that run is overdue.
-    private bool ReportOtherRun(Token? token, Policy policy)
+    // crashed, and it may never come back.
+    private void ReportOtherRun(Token? token, Policy policy)
     {
         if (token is not { State: TokenState.Held } || token.Node == node.Host.Node)
-            return false;
+            return;
         void Report(Issue issue, string name) =>
             node.Announce(new(Event.ActionRequired, token.Node, issue.ToString()) { RememberedAs = name }, policy);
         if (!policy.IsOverdue(token, node.Now))
         {
             if (!token.IsReboot && node.IsOffline(token.Node))
                 Report(Catalogue.TokenDown.With(token.Node, token.Since), "lost-run");
-            return false;
+            return;
         }
 
         // The worker reports that only while it waits for the token. It may wait for you instead, or hang.
         var overdue = TokenChecks.DescribeOverdue(token);
         if (node.ReadRequiredAction()?.StartsWith(overdue.ToString(), StringComparison.Ordinal) != true)
             Report(overdue, "overdue-run");
-        return true;
     }
 
     // "check" shows its findings. With reboot=yes, the monitor learns from it that a reboot is due. It also keeps

@@ -27,6 +27,9 @@ public interface IAgentNode
     /// <summary>Very long if a self-check was asked for since.</summary>
     TimeSpan TimeSinceSelfCheck { get; }
 
+    /// <summary>A monitor has answered "degraded" since the last <see cref="StartCleanup"/>.</summary>
+    bool WasDegraded { get; }
+
     /// <summary>Does not throw.</summary>
     StoredCib ReadCib();
 
@@ -65,6 +68,9 @@ public interface IAgentNode
     bool NoteStop();
 
     void StartSelfCheck();
+
+    /// <summary>Has the cluster forget the failed actions of the agent on this node, in the background.</summary>
+    void StartCleanup();
 
     /// <summary>Announces a lasting problem once. Does not throw.</summary>
     void Announce(Notice notice, Policy policy);

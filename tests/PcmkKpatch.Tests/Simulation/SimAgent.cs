@@ -30,6 +30,9 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
     /// <summary>An older version has left files.</summary>
     public bool HasOldFiles { get; set; }
 
+    /// <summary>"pcs status" shows a failed action of the agent on this node.</summary>
+    public bool WasDegraded { get; private set; }
+
     IHost IAgentNode.Host => _ports;
 
     DateTimeOffset IAgentNode.Now => world.MomentOn(node).Wall;
@@ -123,6 +126,12 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
         node.After(Timing.Tick, node.Worker.CheckNode);
     }
 
+    void IAgentNode.StartCleanup()
+    {
+        RequireSystemd();
+        WasDegraded = false;
+    }
+
     void IAgentNode.Announce(Notice notice, Policy policy)
     {
         if (!node.Runtime.Sent.WasSent(notice))
@@ -149,7 +158,11 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
         node.After(Timing.Monitor, () => KeepMonitoring(life));
     }
 
-    private void Monitor(bool isProbe) => Degraded = Cycle.Monitor(node.Wanted = world.Policy, isProbe);
+    private void Monitor(bool isProbe)
+    {
+        Degraded = Cycle.Monitor(node.Wanted = world.Policy, isProbe);
+        WasDegraded |= Degraded is not null;
+    }
 
     private void RequireSystemd()
     {

@@ -25,16 +25,17 @@ internal sealed partial class AgentLifeTests
     }
 
     [Test]
-    public void the_monitor_reports_another_node_that_is_parked_or_left_in_standby_or_does_not_end_its_run()
+    public void only_the_node_that_has_the_problem_is_degraded()
     {
         _box.Act("start");
         (string Token, ExitCode Expected)[] cases =
         [
             ("held node=n2 run=r boot=b since=2126-01-31T22:15:00Z for=run build= by= why=", ExitCode.Success),
-            ("free", ExitCode.Degraded),
-            ("parked node=n2 run=r boot=b since=2126-01-31T22:15:00Z for=run build= by= why=stuck", ExitCode.Degraded),
-            ("held node=n2 run=r boot=b since=2026-01-31T22:15:00Z for=run build= by= why=", ExitCode.Degraded),
-            ("held node=n2 run=r boot=b since=2026-01-31T22:15:00Z for=reboot build= by= why=", ExitCode.Degraded),
+            ("free", ExitCode.Success),
+            ("parked node=n2 run=r boot=b since=2126-01-31T22:15:00Z for=run build= by= why=stuck", ExitCode.Success),
+            ("held node=n2 run=r boot=b since=2026-01-31T22:15:00Z for=run build= by= why=", ExitCode.Success),
+            ("held node=n2 run=r boot=b since=2026-01-31T22:15:00Z for=reboot build= by= why=", ExitCode.Success),
+            ("halted node=n1 run=r boot=b since=2026-01-31T22:15:00Z for=run build= by= why=x", ExitCode.Degraded),
         ];
         foreach (var (token, expected) in cases)
         {
@@ -44,7 +45,25 @@ internal sealed partial class AgentLifeTests
         }
     }
 
-    // A node on which a patch is due reports it, and "status" does.
+    [Test]
+    public void a_problem_that_is_over_is_cleaned_up_once_and_not_during_a_run()
+    {
+        const string Fields = "run=r boot=b since=2126-01-31T22:15:00Z for=run build= by= why=";
+        string Monitor(string token)
+        {
+            LayStandby("n2", "off", token);
+            _box.Act(
+                "monitor", ("OCF_RESKEY_CRM_meta_on_node", "n1"), ("OCF_RESKEY_CRM_meta_interval", "30000"),
+                ("OCF_RESOURCE_INSTANCE", "patches:0"));
+            return _box.Started();
+        }
+
+        _box.Act("start");
+        Assert.That(Monitor($"halted node=n1 {Fields}") + Monitor($"held node=n2 {Fields}"), Does.Not.Contain("clean"));
+        Assert.That(Monitor("free"), Does.Contain("crm_resource\n--cleanup\n--resource=patches\n--node=n1\n"));
+        Assert.That(Monitor("free"), Does.Not.Contain("clean"));
+    }
+
     [Test]
     public void a_halted_rollout_is_no_problem_of_a_node_on_which_nothing_is_due()
     {
@@ -78,7 +97,7 @@ internal sealed partial class AgentLifeTests
         var answer = _box.Act(
             "monitor", ("OCF_RESKEY_CRM_meta_on_node", "n1"), ("OCF_RESKEY_notify", "/usr/bin/true"));
 
-        Assert.That(answer.ExitCode, Is.EqualTo((int)ExitCode.Degraded), answer.ToString());
+        Assert.That(answer.ExitCode, Is.EqualTo(isReported ? (int)ExitCode.Degraded : 0), answer.ToString());
         Assert.That(_box.Started(), isReported ? Does.Contain("PCMK_KPATCH_NODE=n2") : Is.Empty);
     }
 
