@@ -1,118 +1,99 @@
 namespace PcmkKpatch.Core.LiveStatus;
 
-/// <summary>Draws the rollout on a terminal's screen: never more or wider lines than the terminal has.</summary>
+/// <summary>
+/// Lays out what "status" shows: the verdict and the next step, a row for each node, and then the details. Long lines
+/// are wrapped, never cut.
+/// </summary>
 public static class LiveScreen
 {
-    private const int Gap = 2;
     private const int HeadWidth = 9;
 
-    // The table's heading, an empty line and the last line.
-    private const int OtherLines = 3;
-    private const int ClusterWidth = 9;
+    // On a narrower terminal, lines are laid out for this width, and then broken.
+    private const int SmallestWidth = 30;
 
-    // A narrower terminal only shows the name and the state.
-    private const int NarrowWidth = 60;
-    private static readonly string[] s_heads = ["NODE", "CLUSTER", "PATCH IN FORCE", "STATE"];
+    // The table's heading, and the empty lines around the table.
+    private const int AroundRows = 3;
 
-    /// <summary>The screen's lines, from the top.</summary>
+    /// <summary>All lines, to be printed once. A word that is longer than a line stays whole.</summary>
+    public static IReadOnlyList<string> Page(LiveStatusView view, int width, bool colour)
+    {
+        var table = new NodeTable(view.Nodes, width);
+        var notes = Wrap([.. table.Moved, .. view.Notes], width);
+        List<(string Text, Tone Tone)> lines = [.. Wrap(view.Head, width), Empty, .. table.Lines(int.MaxValue)];
+        if (notes.Count > 0)
+            lines.AddRange([Empty, .. notes]);
+        return [.. lines.Select(line => Coloured(line, colour))];
+    }
+
+    /// <summary>The lines of a screen: never more or wider ones than the terminal has.</summary>
     /// <param name="view">What to show.</param>
     /// <param name="width">The terminal's columns.</param>
     /// <param name="height">The terminal's lines.</param>
     /// <param name="colour">Whether to colour the lines.</param>
     public static IReadOnlyList<string> Of(LiveStatusView view, int width, int height, bool colour)
     {
-        var lines = view.Head.SelectMany(line => Head(line, width)).ToList();
-        lines.Add(("", Tone.Plain));
-        lines.AddRange(Table(view.Nodes, width, Math.Max(1, height - lines.Count - OtherLines)));
-        lines.Add(("", Tone.Plain));
-        lines.Add(LastLine(view));
-        var visible = lines.Take(Math.Max(1, height));
-        return [.. visible.Select(line => Coloured(Clip(line.Text, width).TrimEnd(), line.Tone, colour))];
+        // A screen does not wrap by itself.
+        List<(string Text, Tone Tone)> Fit(IEnumerable<(string Text, Tone Tone)> lines) =>
+        [
+            .. lines.SelectMany(line => line.Text.Chunk(width).DefaultIfEmpty([])
+                .Select(part => (new string(part), line.Tone))),
+        ];
+        var table = new NodeTable(view.Nodes, width);
+        var (head, foot) = (Fit(Wrap(view.Head, width)), Fit(Foot(view, width)));
+        var rows = table.Lines(Math.Max(1, height - head.Count - foot.Count - AroundRows));
+        List<(string Text, Tone Tone)> lines = [.. head, Empty, .. Fit(rows), Empty];
+        var notes = Fit(Wrap([.. table.Moved, .. view.Notes], width));
+        var room = height - lines.Count - foot.Count;
+        var more = Fit([("… more: pcmk-kpatch status", Tone.Plain)]);
+        if (notes.Count <= room)
+            lines.AddRange(notes);
+        else if (room > 0)
+            lines.AddRange([.. notes.Take(room - 1), .. more]);
+        else if (notes.Count > 0)
+            lines[^1] = more[0];
+        // The last line says whether all this is out of date.
+        var visible = lines.Take(height - foot.Count).Concat(foot).Take(Math.Max(1, height));
+        return [.. visible.Select(line => Coloured(line, colour))];
     }
 
-    private static IEnumerable<(string Text, Tone Tone)> Head(LiveLine line, int width)
+    private static (string Text, Tone Tone) Empty => ("", Tone.Plain);
+
+    // A label stands once for the lines that follow each other.
+    private static List<(string Text, Tone Tone)> Wrap(IReadOnlyList<LiveLine> lines, int width)
     {
-        var texts = line.IsWrapped ? PlainText.Wrap(line.Text, width - HeadWidth) : [line.Text];
-        return texts.Select((text, i) => ((i == 0 ? line.Word : "").PadRight(HeadWidth) + text, line.Tone));
+        var room = Math.Max(width, SmallestWidth) - HeadWidth;
+        List<(string, Tone)> wrapped = [];
+        foreach (var (index, line) in lines.Index())
+        {
+            var word = index > 0 && lines[index - 1].Word == line.Word ? "" : line.Word;
+            var texts = line.HasCommands ? StepText.Wrap(line.Text, room) : PlainText.Wrap(line.Text, room);
+            wrapped.AddRange(texts.Select((text, i) => ($"{(i == 0 ? word : ""),1 - HeadWidth} {text}", line.Tone)));
+        }
+
+        return wrapped;
     }
 
-    private static (string Text, Tone Tone) LastLine(LiveStatusView view)
+    private static IEnumerable<(string Text, Tone Tone)> Foot(LiveStatusView view, int width)
     {
         var time = TimeText.Utc(view.At);
-        return view.Problem is { } problem
+        var (text, tone) = view.Problem is { } problem
             ? ($"As of {time}. No newer data: {problem}", Tone.Bad)
             : ($"As of {time}. Ctrl-C ends this view; the rollout continues.", Tone.Plain);
-    }
-
-    private static IEnumerable<(string Text, Tone Tone)> Table(IReadOnlyList<LiveNode> nodes, int width, int room)
-    {
-        var shown = nodes.Count <= room ? nodes : MostImportant(nodes, room - 1);
-        var rows = shown.Select(Cells).ToList();
-        var widths = Widths(rows, width);
-        yield return (Row(["  " + s_heads[0], .. s_heads[1..]], widths), Tone.Plain);
-        foreach (var (row, node) in rows.Zip(shown))
-            yield return (Row(row, widths), node.Tone);
-        if (nodes.Count > shown.Count)
-            yield return (Others([.. nodes.Except(shown)]), Tone.Plain);
-    }
-
-    // Nodes on which you must act come first, then busy ones. They are shown in the cluster's order.
-    private static IReadOnlyList<LiveNode> MostImportant(IReadOnlyList<LiveNode> nodes, int count)
-    {
-        var ranked = nodes.Index().OrderBy(node => Rank(node.Item.Tone)).ThenBy(node => node.Index);
-        return [.. ranked.Take(Math.Max(0, count)).OrderBy(node => node.Index).Select(node => node.Item)];
-    }
-
-    private static int Rank(Tone tone) => tone switch
-    {
-        Tone.Bad => 0,
-        Tone.Busy => 1,
-        Tone.Plain => 2,
-        _ => 3,
-    };
-
-    private static string Others(IReadOnlyList<LiveNode> nodes)
-    {
-        var states = nodes
-            .GroupBy(node => node.State.Split(':')[0], StringComparer.Ordinal)
-            .OrderByDescending(state => state.Count())
-            .Select(state => $"{state.Count()} {state.Key}");
-        return $"  … and {nodes.Count} more: {string.Join(", ", states)}";
-    }
-
-    private static string[] Cells(LiveNode node) =>
-        [(node.IsHere ? "* " : "  ") + node.Name, node.Cluster, node.Patch, node.State];
-
-    // The last column, the state, gets the rest of the line.
-    private static int[] Widths(IReadOnlyList<string[]> rows, int width)
-    {
-        int Widest(int column, int head, int most) =>
-            Math.Min(most, rows.Select(row => row[column].Length).Append(head).Max());
-        var name = Widest(0, s_heads[0].Length + Gap, Math.Max(12, width / 4));
-        return width < NarrowWidth ? [name, 0, 0] : [name, ClusterWidth, Widest(2, s_heads[2].Length, width / 3)];
-    }
-
-    private static string Row(string[] cells, int[] widths)
-    {
-        var columns = widths.Select((width, i) => width == 0 ? "" : Clip(cells[i], width).PadRight(width + Gap));
-        return string.Concat(columns) + cells[^1];
+        return PlainText.Wrap(text, width).Select(line => (line, tone));
     }
 
     // The text may come from a node, a tool or the CIB, so it must not control the terminal.
-    private static string Clip(string text, int width)
+    private static string Coloured((string Text, Tone Tone) line, bool colour)
     {
-        if (width < 1)
-            return "";
-        return text.Length <= width ? PlainText.Clean(text, width) : PlainText.Clean(text, width - 1) + "…";
+        var text = PlainText.Clean(line.Text, line.Text.Length);
+        return (colour, line.Tone) switch
+        {
+            (true, Tone.Good) => $"\e[32m{text}\e[0m",
+            (true, Tone.Busy) => $"\e[33m{text}\e[0m",
+            (true, Tone.Bad) => $"\e[31m{text}\e[0m",
+            _ => text,
+        };
     }
-
-    private static string Coloured(string text, Tone tone, bool colour) => (colour, tone) switch
-    {
-        (true, Tone.Good) => $"\e[32m{text}\e[0m",
-        (true, Tone.Busy) => $"\e[33m{text}\e[0m",
-        (true, Tone.Bad) => $"\e[31m{text}\e[0m",
-        _ => text,
-    };
 }
 
 /// <summary>Shows the rollout without a screen: one line for each change.</summary>
@@ -136,7 +117,7 @@ public static class LiveLog
 
     private static List<(string Word, string Text)> Lines(LiveStatusView view)
     {
-        var head = view.Head.Where(line => !line.IsTransient).Select(line => (line.Word, line.Text));
+        var head = view.Head.Concat(view.Notes).Where(line => !line.IsTransient).Select(line => (line.Word, line.Text));
         var nodes = view.Nodes.Select(node => (node.Name, $"{node.Cluster}, {node.Patch} in force, {node.State}"));
         List<(string Word, string Text)> lines = [.. head, .. nodes];
         if (view.Problem is { } problem)

@@ -1,6 +1,6 @@
 namespace PcmkKpatch.Core.LiveStatus;
 
-/// <summary>What "pcmk-kpatch status --watch" shows at one moment.</summary>
+/// <summary>What "pcmk-kpatch status" shows at one moment.</summary>
 public sealed record LiveStatusView
 {
     /// <summary>When the cluster was read.</summary>
@@ -11,20 +11,34 @@ public sealed record LiveStatusView
 
     public required IReadOnlyList<LiveNode> Nodes { get; init; }
 
+    /// <summary>The lines below the nodes, the most important ones first.</summary>
+    public IReadOnlyList<LiveLine> Notes { get; init; } = [];
+
     /// <summary>
     /// Why the last attempt to read the cluster failed, so that this view is older; null if it did not.
     /// </summary>
     public string? Problem { get; init; }
 }
 
-/// <summary>A line above the nodes: a label and its text.</summary>
+/// <summary>A line above or below the nodes: a label and its text.</summary>
 public sealed record LiveLine(string Word, string Text, Tone Tone = Tone.Plain)
 {
     /// <summary>The text changes all the time, so a change is no news.</summary>
     public bool IsTransient { get; init; }
 
-    /// <summary>The text is never cut off, because you must read or type all of it.</summary>
-    public bool IsWrapped { get; init; }
+    /// <summary>The text is advice, and each command in it gets a line of its own.</summary>
+    public bool HasCommands { get; init; }
+
+    /// <summary>A line that begins with a bar, which shows how far something has come.</summary>
+    /// <param name="word">The label.</param>
+    /// <param name="share">From 0 to 1.</param>
+    /// <param name="text">The same in words.</param>
+    public static LiveLine WithBar(string word, double share, string text)
+    {
+        const int Length = 12;
+        var bar = new string('#', (int)(share * Length)).PadRight(Length, '-');
+        return new(word, $"[{bar}] {text}") { IsTransient = true };
+    }
 }
 
 /// <summary>How urgent a line is. It decides the colour.</summary>
@@ -40,62 +54,6 @@ public enum Tone
 
     /// <summary>An administrator must act.</summary>
     Bad,
-}
-
-/// <summary>The line of one node.</summary>
-/// <param name="Name">The node.</param>
-/// <param name="IsHere">The node on which the command runs.</param>
-/// <param name="Cluster">See <see cref="Availability"/>.</param>
-/// <param name="Patch">The patches in force there.</param>
-/// <param name="State">What it is doing, and during a run also what it waits for.</param>
-/// <param name="Tone">How urgent it is.</param>
-public sealed record LiveNode(string Name, bool IsHere, string Cluster, string Patch, string State, Tone Tone)
-{
-    private const string Unknown = "unknown";
-
-    /// <summary>Describes a node.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="localNode">The name of this node.</param>
-    /// <param name="patchHere">The patches in force, as just read from this node's kernel.</param>
-    public static LiveNode Of(NodeView node, string localNode, string patchHere)
-    {
-        var isHere = node.Name == localNode;
-        var state = node.WhyNotPatched is { } reason
-            ? $"not patched: {reason}"
-            : NodeState.ToShow(node) ?? Unknown;
-        return new LiveNode(
-            Name: node.Name,
-            IsHere: isHere,
-            Cluster: Availability(node),
-            Patch: isHere ? patchHere : node.Published(AttributeNames.Patch) ?? Unknown,
-            State: state,
-            Tone: ToneOf(node, state));
-    }
-
-    /// <summary>The node's state in the cluster, in one word.</summary>
-    public static string Availability(NodeView node) => node switch
-    {
-        { Online: false, Unclean: true } => "unclean",
-        { Pending: true } => "joining",
-        { Online: false } => "offline",
-        { Standby: true } => "standby",
-        { Unhealthy: true } => "unhealthy",
-        _ => "online",
-    };
-
-    private static Tone ToneOf(NodeView node, string state)
-    {
-        var published = NodeState.Parse(state);
-        if ((!node.Online && node.IsMember) || published.RunPhase == Phase.Parked || published.ActionRequired)
-            return Tone.Bad;
-        if (published.RunPhase is not null)
-            return Tone.Busy;
-        if (EnumText.Parse<Verdict>(published.Word) is not { } verdict)
-            return Tone.Plain;
-        if (verdict.IsSuccessOrRehearsed())
-            return Tone.Good;
-        return verdict.Halts() ? Tone.Bad : Tone.Plain;
-    }
 }
 
 /// <summary>How far the rollout is, and when it will end.</summary>
@@ -134,11 +92,11 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
     /// <summary>The estimate in one line.</summary>
     public string Describe(DateTimeOffset now)
     {
-        var done = $"{Done} of {Nodes} nodes done; ";
+        var done = $"{Done} of {Nodes} nodes done";
         if (Left is not { } left)
-            return done + "no estimate of the end yet, because no run has succeeded";
+            return done;
         var end = (now + left).UtcDateTime.ToString("HH:mm");
-        return $"{done}end at about {end} UTC, in {About(left)}";
+        return $"{done}; end at about {end} UTC, in {About(left)}";
     }
 
     // Rounded: "90 s", "12 min", "1.5 h".

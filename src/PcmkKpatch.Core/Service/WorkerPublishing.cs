@@ -11,6 +11,7 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
     private bool _isHistoryPublished;
     private bool _isFailurePublished;
     private string? _progress;
+    private Countdown? _countdown;
 
     /// <summary>False while the last step waits until the cluster is idle.</summary>
     public bool IsComplete => _unpublished is null;
@@ -103,11 +104,27 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
             or { Phase: Phase.Confirm, Policy.HealthCheck: not null };
         if (step.After < s_shortestVisible && !mayTakeLong && !_isFailurePublished)
             return;
-        var progress = step.Progress?.ToString() ?? "";
+        var progress = DescribeProgress(step);
         if (progress == _progress)
             return;
         // The next step begins at once, and does not wait for attrd. If this fails, status only lacks a detail.
         _publisher.PublishProgress(progress, inBackground: mayTakeLong);
         (_progress, _isFailurePublished) = (progress, false);
+    }
+
+    private string DescribeProgress(StepResult step)
+    {
+        if (step.Progress is not { } progress)
+            return "";
+        var run = step.Run!;
+        // If you change the parameter during the pause, the new value counts.
+        var policy = run.Phase == Phase.Pause ? ports.Host.ReadPolicy() : null;
+        var countdown = Countdown.Of(run with { Policy = policy ?? run.Policy }, worker.Process.Now);
+        // The two clocks are not read at the same moment. That must not look like a new end.
+        if (!((countdown?.End - _countdown?.End)?.Duration() < TimeSpan.FromSeconds(1)))
+            _countdown = countdown;
+        if (_countdown is not null && progress.Text.Length > 0)
+            progress = progress with { Text = _countdown.AppendTo(progress.Text) };
+        return progress.ToString();
     }
 }

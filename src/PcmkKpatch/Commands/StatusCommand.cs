@@ -5,8 +5,6 @@ namespace PcmkKpatch.Commands;
 /// <summary>pcmk-kpatch status: the rollout as this node sees it. Changes nothing.</summary>
 internal sealed class StatusCommand(IKernel kernel, IHost host)
 {
-    private static readonly string[] s_columns = ["NODE", "CLUSTER", "KERNEL", "PATCH IN FORCE", "STATE"];
-
     public static Subcommand Define(Services services)
     {
         var json = Subcommand.Json();
@@ -42,15 +40,20 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
     public int Execute(bool json)
     {
         // The cluster's tools run while the kernel is read.
-        var query = StatusQuery.Begin(host);
+        var ask = StatusQuery.Begin(host);
         var running = kernel.Read();
-        var report = Report(query(), running);
+        var query = ask().WithInstalledPatch(kernel, running.Release);
+        var report = Report(query, running);
         if (json)
             Terminal.PrintJson(report, CommandJson.Default.StatusReport);
         else
-            PrintText(report);
+            PrintText(new StatusPage(query, report).View());
         return report.WhatToDo is null ? Exit.NothingToDo : Exit.ActionRequired;
     }
+
+    // The lines have no characters of others that could control the terminal.
+    private static void PrintText(LiveStatusView view) =>
+        Console.Out.WriteLine(string.Join('\n', LiveScreen.Page(view, Screen.Size().Width, Screen.MayColour)));
 
     public static StatusReport Report(StatusQuery query, KernelView kernel)
     {
@@ -75,9 +78,10 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             Warnings = [.. stored, .. Warnings(query.Wanted, kernel.Release, view)],
             Summary = advice.Summary,
             WhatToDo = advice.WhatToDo,
+            Hint = advice.Hint,
             Nodes = [.. view.Nodes.Select(node => Node(node, view.LocalNode, kernel))],
             Rehearsal = cluster.Rehearsal is { } request
-                ? RehearsalStatus.Of(request, view, DateTimeOffset.UtcNow)
+                ? RehearsalStatus.Of(request, view, query.Now)
                 : null,
             LastRollout = LastRolloutStatus.Of(cluster.Histories),
         };
@@ -99,7 +103,6 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             Name = node.Name,
             Online = node.Online,
             Standby = node.Standby,
-            Availability = LiveNode.Availability(node),
             Kernel = isHere ? kernel.Release : node.Published(AttributeNames.Kernel),
             Patch = isHere ? kernel.InForce : node.Published(AttributeNames.Patch),
             State = node.Published(AttributeNames.State),
@@ -107,62 +110,5 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             ReadNow = isHere,
             Unhealthy = node.Unhealthy,
         };
-    }
-
-    private static void PrintText(StatusReport report)
-    {
-        foreach (var line in Head(report))
-            Terminal.Print($"{line.Word,-8} {line.Text}");
-        Terminal.Print("");
-        string[] heads = ["  " + s_columns[0], .. s_columns[1..]];
-        string[][] rows = [heads, .. report.Nodes.Select(node => Row(node, report.LocalNode))];
-        var widths = s_columns.Select((_, column) => rows.Max(row => row[column].Length)).ToArray();
-        foreach (var row in rows)
-            Terminal.Print(string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
-    }
-
-    private static string[] Row(NodeStatus node, string local) =>
-    [
-        (node.Name == local ? "* " : "  ") + node.Name,
-        node.Availability,
-        node.Kernel ?? "unknown",
-        node.Patch ?? "unknown",
-        node.NotPatched is { } why ? $"not patched: {why}" : NodeState.SplitRemedy(node.State ?? "unknown").Why,
-    ];
-
-    /// <summary>The lines above the table of nodes.</summary>
-    public static IEnumerable<LiveLine> Head(StatusReport report)
-    {
-        var tone = report.WhatToDo is null ? Tone.Plain : Tone.Bad;
-        yield return new("Rollout", report.Summary, tone) { IsWrapped = true };
-        if (report.WhatToDo is { } remedy)
-            yield return new("To do", remedy, tone) { IsWrapped = true };
-        yield return new("Cluster", $"DC {report.Dc ?? "none"}, {(report.Quorum ? "quorum" : "NO QUORUM")}");
-        yield return new("Token", report.Token.ToString());
-        foreach (var hold in report.Holds)
-            yield return new("Held", hold.ToString());
-        foreach (var drift in report.Drifts)
-        {
-            var comparison = drift.Command is { } command ? $". To compare them: {command}" : "";
-            yield return new("Differs", drift.Why + comparison);
-        }
-
-        foreach (var reboot in RebootStatus.Describe(report.Reboots))
-            yield return new("Kernel", reboot);
-        if (report.Rehearsal is { } rehearsal)
-            yield return new("Rehearse", rehearsal.ToString());
-        if (report.LastRollout is { } last)
-            yield return new("Last", last.Summary);
-        if (report.JournalDamaged is { } damaged)
-            yield return new("Journal", damaged);
-        if (report.Quarantined.Count > 0)
-        {
-            var theyWere = report.Quarantined.Count == 1 ? "it was" : "they were";
-            yield return new("Refused", $"{string.Join(", ", report.Quarantined)}: a node crashed while {theyWere} on "
-                + "probation; see pcmk-kpatch quarantine");
-        }
-
-        foreach (var warning in report.Warnings)
-            yield return new("Warning", warning);
     }
 }

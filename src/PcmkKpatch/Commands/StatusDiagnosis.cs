@@ -1,7 +1,11 @@
 namespace PcmkKpatch.Commands;
 
 /// <summary>What is going on, in one sentence, and what you must do; null if you need not do anything.</summary>
-internal sealed record Advice(string Summary, string? WhatToDo);
+internal sealed record Advice(string Summary, string? WhatToDo)
+{
+    /// <summary>What you can do next, if you need not do anything.</summary>
+    public string? Hint { get; init; }
+}
 
 /// <summary>
 /// Finds what to tell the user first. If several things are wrong, the first one in this order counts.
@@ -9,7 +13,6 @@ internal sealed record Advice(string Summary, string? WhatToDo);
 internal sealed class StatusDiagnosis(StatusQuery query)
 {
     private const string StartWorker = "start the worker: systemctl start pcmk-kpatch-run";
-    private const string Resume = "let the rollout continue: pcmk-kpatch resume";
 
     private ClusterView View => query.Cluster.View;
 
@@ -18,6 +21,10 @@ internal sealed class StatusDiagnosis(StatusQuery query)
     private JournalEntry Journal => query.Here.Journal;
 
     private bool HasUnfinishedRun => Journal is { Damaged: not null } or { Run.Phase: not Phase.Acquire };
+
+    // If the worker only waits for the token or a quarantine, the cluster knows better what to do now.
+    private string? RequiredAction => query.Here.ActionRequired is { } text && !Blame.IsOnlyWaiting(text)
+        && !IsAboutKnownQuarantine(text) ? text : null;
 
     private Issue? Agent => query.Cluster.AgentIssue;
 
@@ -58,11 +65,17 @@ internal sealed class StatusDiagnosis(StatusQuery query)
 
     private Advice Idle()
     {
-        const string HowToAllow = "To allow it: pcmk-kpatch resume. Before the first one, rehearse";
         if (Agent is not null)
             return new(Agent.Why, null);
-        return Token is null
-            ? new($"no rollout is allowed{DescribeDue()}. {HowToAllow}", null)
+        if (Token is null)
+        {
+            var hint = $"when you are ready, {query.Steps.HowToAllow()}";
+            return new($"no rollout is allowed{DescribeDue()}", null) { Hint = hint };
+        }
+
+        // Nothing is urgent, but the next rollout would wait for this.
+        return ClusterChecks.Check(View).FirstOrDefault() is { } issue
+            ? new($"no node is being patched{DescribeDue()}; {issue.Why}", null) { Hint = issue.Remedy }
             : new($"no node is being patched{DescribeDue()}", null);
     }
 
@@ -90,7 +103,9 @@ internal sealed class StatusDiagnosis(StatusQuery query)
             var state = NodeState.Parse(node.State);
             if (!state.IsBlocked)
                 continue;
-            var whatToDo = $"see what to do: run pcmk-kpatch plan on {node.Name}";
+            if (ClusterChecks.Check(View).FirstOrDefault(issue => issue.Id == state.Cause) is { } shared)
+                return new($"no node is patched, because {shared.Why}", shared.Remedy);
+            var whatToDo = $"to see what to do, run on {node.Name}: pcmk-kpatch plan";
             return new($"{node.Name} is not patched: {WhyOf(state)}", whatToDo);
         }
 
@@ -149,7 +164,7 @@ internal sealed class StatusDiagnosis(StatusQuery query)
         var others = lost.Count > 0 ? $", and cannot see {string.Join(", ", lost)}" : "";
         return new(
             $"{View.LocalNode} has no quorum{others}",
-            "run pcmk-kpatch status on a node that has quorum. If no node has it, bring the missing nodes back");
+            "run on a node that has quorum: pcmk-kpatch status. If no node has it, bring the missing nodes back");
     }
 
     private Advice? AboutForgottenStandby()
@@ -192,7 +207,7 @@ internal sealed class StatusDiagnosis(StatusQuery query)
 
         var holder = View.Node(Token.Node);
         if (holder is not { Online: true, Pending: false })
-            return AboutReboot(Token, holder) ?? AboutAbsentHolder(Token.Node, holder);
+            return AboutReboot(Token, holder) ?? AboutAbsentHolder(Token, Token.Node, holder);
         if (Token.Node == View.LocalNode && !query.Here.WorkerAlive)
             return AboutRequiredAction() ?? AboutMissingWorker(Token.Node);
         return Token.State == TokenState.Parked ? AboutParkedNode(Token, holder) : AboutRun(Token, holder);
@@ -201,46 +216,45 @@ internal sealed class StatusDiagnosis(StatusQuery query)
     // A node that is on hold does not say that it also waits for your permission.
     private Advice? AboutMissingToken() =>
         View.Nodes.Any(node => NodeState.Parse(node.State).IsWaitingForPermission)
-            ? new($"no rollout is allowed{DescribeDue()}", Catalogue.TokenMissing.With().Remedy)
+            ? new($"no rollout is allowed{DescribeDue()}", query.Steps.HowToAllow())
             : null;
 
     private Advice AboutHalt(Token token)
     {
-        var whatToDo = token.IsFailedRehearsal ? TokenChecks.HowToRehearseAgain : $"fix the cause; then {Resume}";
+        var whatToDo = query.Steps.HowToContinue();
         var isHolderDown = View.Node(token.Node) is { Online: false };
+        var failed = View.Node(Blame.FindFailedNode(token)!);
+        var first = failed is { Online: false } ? $"{HowToStart(failed.Name)}. Then " : "";
         return !isHolderDown || !token.WasTakenFromNode
-            ? new($"halted by {token.Node}: {token.Reason}", whatToDo)
+            ? new($"halted by {token.Node}: {token.Reason}", first + whatToDo)
             : new(
                 $"halted, and {token.Node} is down: {token.Reason}",
                 $"{HowToBringBack(token.Node)}. Then {whatToDo}");
     }
 
+    private static string HowToStart(string node) =>
+        $"switch {node} on. If it runs, start its cluster: pcs cluster start {node}";
+
     private static string HowToBringBack(string node) =>
-        $"switch {node} on. If it runs, start its cluster: pcs cluster start {node}. Only if it will never come back: "
-            + $"pcs cluster node remove {node} --skip-offline --force";
+        $"{HowToStart(node)}. Only if it will never come back: pcs cluster node remove {node} --skip-offline --force";
 
     private Advice AboutMissingWorker(string node) => Journal == new JournalEntry(null)
-        ? new($"{node} has the token but no run", "run pcmk-kpatch abort, which releases the token")
+        ? new($"{node} has the token but no run", "release the token: pcmk-kpatch abort")
         : new($"{node} has an unfinished run but no worker", StartWorker);
 
-    // Only the worker asks the scheduler whether a service that is down needs the parked node. Its complete text is
-    // shown on its own node. On other nodes, it only decides which of two texts is shown; see WhyOf.
+    // The worker also notices if a service that is down needs the parked node. What it publishes only decides which of
+    // two texts is shown; see WhyOf.
     private Advice AboutParkedNode(Token token, NodeView holder)
     {
         var node = token.Node;
-        var here = NodeState.Parse((node == View.LocalNode ? query.Here.ActionRequired : null) ?? "");
-        if (here.RunPhase == Phase.Parked && NodeState.SplitRemedy(here.Text) is (var why, { } whatToDo))
-            return new($"{node} is parked: {why}", whatToDo);
-        if (query.Outage.OrNull() is { IsNodeNeeded: true } outage)
-        {
-            var services = string.Join(", ", outage.Services);
-            return new($"{node} is parked: {NodeState.Outage}: {services}", $"run on {node}: pcmk-kpatch abort");
-        }
-
-        if (NodeState.Parse(holder.State).Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
-            return new($"{node} is parked: {NodeState.Outage}", $"run on {node}: pcmk-kpatch abort");
-        var remedy = Catalogue.TokenParked.With(node, token.Since, token.Reason).Remedy;
-        return new($"{node} is parked: {token.Reason}", remedy);
+        var outage = query.Outage.OrNull() is { IsNodeNeeded: true } needed ? needed : null;
+        var state = NodeState.Parse((node == View.LocalNode ? query.Here.ActionRequired : null) ?? holder.State);
+        if (outage is null && !state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
+            return new($"{node} is parked: {token.Reason}", ParkedAdvice.Find(node, token.Reason, View));
+        var services = outage is null ? "" : $": {string.Join(", ", outage.Services)}";
+        return new(
+            $"{node} is parked: {NodeState.Outage}{services}. It is parked because: {token.Reason}",
+            $"only {node} can run them. To start them on its kernel as it is, run on {node}: pcmk-kpatch abort");
     }
 
     private Advice AboutRun(Token token, NodeView holder)
@@ -250,7 +264,7 @@ internal sealed class StatusDiagnosis(StatusQuery query)
             return advice;
         var state = NodeState.Parse(holder.State);
         if (state.IsRunBlocked)
-            return new($"{token.Node}: {WhyOf(state)}", $"see the details: run pcmk-kpatch status on {token.Node}");
+            return new($"{token.Node}: {WhyOf(state)}", AskOn(token.Node));
         if (query.Outage.Unknown is { } unknown)
             return new($"a service is down, and it may need {token.Node}: {unknown}", "see what is down: pcs status");
         var doing = token.IsRehearsal ? "is in a rehearsal" : "is being patched";
@@ -259,13 +273,14 @@ internal sealed class StatusDiagnosis(StatusQuery query)
             return new(
                 $"{token.Node} {doing} (since {token.Since}), which is longer than a run takes",
                 isHere
-                    ? "the table below shows what it waits for. To return it to service: pcmk-kpatch abort"
-                    : $"see what its worker waits for: run pcmk-kpatch status on {token.Node}");
+                    ? "see below what it waits for. To return it to service: pcmk-kpatch abort"
+                    : AskOn(token.Node));
         }
 
         var summary = state.RunPhase switch
         {
             Phase.Pause => $"{token.Node} is patched and in its pause; it has had the token since {token.Since}",
+            Phase.Rollback => $"{token.Node} is unhealthy, and is rebooted to undo its run",
             Phase.Trial when state.Text.Length > 0 => $"{token.Node} is not patched yet: {WhyOf(state)}",
             _ => $"{token.Node} {doing} (since {token.Since})",
         };
@@ -277,7 +292,7 @@ internal sealed class StatusDiagnosis(StatusQuery query)
         if (!token.IsReboot || holder is null or { Unclean: true })
             return null;
         if (!query.TokenIsOld)
-            return new($"{token.Node} is rebooting into its new kernel (since {token.Since})", null);
+            return new($"{token.Node} is rebooting as part of its run (since {token.Since})", null);
         var overdue = TokenChecks.DescribeOverdue(token);
         return new(overdue.Why, overdue.Remedy);
     }
@@ -285,7 +300,7 @@ internal sealed class StatusDiagnosis(StatusQuery query)
     private static Advice AboutJoiningNode(string name) => new(
         $"{name} is joining the cluster; it finishes its own run", Catalogue.ClusterPending.With(name).Remedy);
 
-    private static Advice AboutAbsentHolder(string name, NodeView? holder) => holder switch
+    private static Advice AboutAbsentHolder(Token token, string name, NodeView? holder) => holder switch
     {
         null => new(
             $"{name} has the token but is no longer a node of this cluster",
@@ -294,11 +309,14 @@ internal sealed class StatusDiagnosis(StatusQuery query)
         { Unclean: true } => new(
             $"{name} was lost during patching and is not fenced yet",
             $"see why: stonith_admin --history {name}. If it is certainly powered off: pcs stonith confirm {name}"),
+        _ when token.State == TokenState.Parked => new(
+            $"{name} is down. It was parked: {token.Reason}",
+            $"if you have rebooted it, wait until it is back. Otherwise {HowToStart(name)}. If {name} will never come "
+                + "back: pcmk-kpatch release"),
         // It crashed, or you rebooted it, or you stopped the cluster there.
         _ => new(
             $"{name} is down during its run",
-            $"switch {name} on. If it runs, start its cluster: pcs cluster start {name}. When it has finished its run, "
-                + $"see how to continue: pcmk-kpatch status. If {name} will never come back: pcmk-kpatch release"),
+            $"{HowToStart(name)}. It then finishes its own run. If {name} will never come back: pcmk-kpatch release"),
     };
 
     private Advice? AboutThisNode()
@@ -317,7 +335,7 @@ internal sealed class StatusDiagnosis(StatusQuery query)
     // What the worker of this node needs from you.
     private Advice? AboutRequiredAction()
     {
-        if (query.Here.ActionRequired is not { } text)
+        if (RequiredAction is not { } text)
             return null;
         var (why, whatToDo) = NodeState.SplitRemedy(text);
         return new(
@@ -331,22 +349,29 @@ internal sealed class StatusDiagnosis(StatusQuery query)
         return others.OrderByDescending(node => node.IsMember).Select(AboutOtherNode).OfType<Advice>().FirstOrDefault();
     }
 
-    private static Advice? AboutOtherNode(NodeView node)
+    private Advice? AboutOtherNode(NodeView node)
     {
         var (name, state) = (node.Name, NodeState.Parse(node.State));
-        if (!state.ActionRequired)
+        var isInCib = state.Cause == Catalogue.PatchQuarantined.Id && query.Cluster.Quarantines.Count > 0;
+        if (!state.ActionRequired || Blame.IsOnlyWaiting(state) || isInCib)
             return null;
         var why = WhyOf(state);
         return node.IsMember
-            ? new($"{name}: action required: {why}", $"see the details: run pcmk-kpatch status on {name}")
+            ? new($"{name}: action required: {why}", AskOn(name))
             : new($"{name}: {why}", $"hold the rollout, and patch {name} by hand: {Catalogue.HowToPatchByHand}");
     }
 
     // Any member of the group haclient can write what a node publishes, and root types what is shown. So what to do is
     // never read from it.
-    private static string WhyOf(NodeState published) => NodeState.SplitRemedy(published.Text).Why;
+    private static string WhyOf(NodeState published) => Countdown.Split(NodeState.SplitRemedy(published.Text).Why).Text;
+
+    private static string AskOn(string node) => $"to see the details, run on {node}: pcmk-kpatch status";
 
     private Advice? AboutQuarantine() => query.Cluster.Quarantines
         .Select(one => Catalogue.PatchQuarantinedElsewhere.With(one.Node, one.Patch))
-        .Select(issue => new Advice($"{issue.Why}, and no node loads it", issue.Remedy)).FirstOrDefault();
+        .Select(issue => new Advice($"{issue.Why}, so it is quarantined", query.Steps.HowToEndQuarantine()))
+        .FirstOrDefault();
+
+    private bool IsAboutKnownQuarantine(string requiredAction) => query.Cluster.Quarantines.Count > 0
+        && requiredAction.Contains($"({Catalogue.PatchQuarantined.Id})", StringComparison.Ordinal);
 }

@@ -26,6 +26,19 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     /// <summary>The services that are down because of a run; null if there are none.</summary>
     public Fact<RunOutage?> Outage { get; init; } = Fact.Known<RunOutage?>(null);
 
+    /// <summary>The time by which ages and countdowns are shown.</summary>
+    public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
+
+    /// <summary>How to let the rollout begin or continue.</summary>
+    public RolloutAdvice Steps => new(Cluster.View, Cluster.Token, Cluster.Histories)
+    {
+        Quarantines = Cluster.Quarantines,
+        Installed = InstalledPatch,
+    };
+
+    /// <inheritdoc cref="RolloutAdvice.Installed"/>
+    public PatchModule? InstalledPatch { get; init; }
+
     /// <summary>This node is in the standby of a run.</summary>
     public bool InOurStandby => Cluster.InOurStandby.Contains(Cluster.View.LocalNode);
 
@@ -33,7 +46,16 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     public Policy Policy => Cluster.Policy ?? Wanted ?? Parameters.Defaults;
 
     /// <summary>The token was taken longer ago than any run takes.</summary>
-    public bool TokenIsOld => Cluster.Token is { } token && Policy.IsOverdue(token, DateTimeOffset.UtcNow);
+    public bool TokenIsOld => Cluster.Token is { } token && Policy.IsOverdue(token, Now);
+
+    /// <summary>It only matters for a quarantine. To ask dnf would take too long.</summary>
+    public StatusQuery WithInstalledPatch(IKernel kernel, string release)
+    {
+        if (Cluster.Quarantines.Count == 0 || Parameters.IsPackage(Policy.Patch))
+            return this;
+        var choice = FactReader.Try(() => kernel.Choose(Policy.Patch, release)).OrNull();
+        return this with { InstalledPatch = (choice as PatchChoice.Found)?.Module };
+    }
 
     /// <summary>No run starts, because a record cannot be read, or because the upgrade is not complete.</summary>
     public IEnumerable<Advice> FindStoredProblems()

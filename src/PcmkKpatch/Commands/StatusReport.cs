@@ -42,6 +42,10 @@ internal sealed record StatusReport
     /// <summary>What you must do, or null.</summary>
     public required string? WhatToDo { get; init; }
 
+    /// <inheritdoc cref="Advice.Hint"/>
+    [JsonIgnore]
+    public string? Hint { get; init; }
+
     public required IReadOnlyList<NodeStatus> Nodes { get; init; }
 
     /// <summary>The requested rehearsal, or null.</summary>
@@ -58,10 +62,6 @@ internal sealed record NodeStatus
     public required bool Online { get; init; }
 
     public required bool Standby { get; init; }
-
-    /// <summary>The node's state in the cluster, in one word.</summary>
-    [JsonIgnore]
-    public string Availability { get; init; } = "";
 
     /// <summary>The running kernel, or null if the node did not publish it.</summary>
     public required string? Kernel { get; init; }

@@ -155,14 +155,14 @@ internal sealed partial class Screen : IDisposable
     }
 
     /// <summary>Null if standard output is no terminal whose cursor can be moved.</summary>
-    public static Screen? Open()
-    {
-        var terminal = Environment.GetEnvironmentVariable("TERM");
-        return Console.IsOutputRedirected || terminal is null or "" or "dumb" ? null : new Screen();
-    }
+    public static Screen? Open() => IsTerminal ? new Screen() : null;
 
-    /// <summary>The variable NO_COLOR forbids colours if it is set and not empty.</summary>
-    public static bool MayColour => string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"));
+    /// <summary>Standard output is a terminal that understands escape sequences.</summary>
+    public static bool IsTerminal =>
+        !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb");
+
+    /// <summary>Only on a terminal. The variable NO_COLOR forbids colours if it is set and not empty.</summary>
+    public static bool MayColour => IsTerminal && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"));
 
     /// <summary>Columns and lines; 80 and 24 if the terminal does not say.</summary>
     public static (int Width, int Height) Size()
@@ -173,8 +173,9 @@ internal sealed partial class Screen : IDisposable
 
     public void Draw(IReadOnlyList<string> lines)
     {
-        var picture = string.Join("\r\n", lines.Select(line => line + "\e[K"));
-        Write((_entered ? "" : Enter) + "\e[H" + picture + "\e[J");
+        // Erase before each line, not after it. After a full line, the cursor stays on its last letter.
+        var picture = string.Join("\r\n", lines.Select((line, i) => (i + 1 < lines.Count ? "\e[K" : "\e[J") + line));
+        Write((_entered ? "" : Enter) + "\e[H" + picture);
         _entered = true;
     }
 

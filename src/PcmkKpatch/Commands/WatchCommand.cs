@@ -123,7 +123,7 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
     {
         var query = StatusQuery.Begin(host);
         _kernel = kernel.Read();
-        _query = query();
+        _query = query().WithInstalledPatch(kernel, _kernel.Release);
         _lastCompleteRead = _clock.Elapsed;
         _completeReads.Charge(_lastCompleteRead, ProcessorTime.Spent());
     }
@@ -148,18 +148,9 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
 
     private LiveStatusView View(StatusQuery query)
     {
-        var (view, now) = (query.Cluster.View, DateTimeOffset.UtcNow);
-        var report = StatusCommand.Report(query, _kernel!);
+        var current = query with { Now = DateTimeOffset.UtcNow };
+        var report = StatusCommand.Report(current, _kernel!);
         ActionRequired = report.WhatToDo is not null;
-        var head = StatusCommand.Head(report).ToList();
-        var pause = query.Policy.Pause;
-        if (CompletionEstimate.Of(view, query.Cluster.Token, query.Cluster.Histories, pause, now) is { } estimate)
-        {
-            var token = head.FindIndex(line => line.Word == "Token");
-            head.Insert(token + 1, new LiveLine("Expected", estimate.Describe(now)) { IsTransient = true });
-        }
-
-        var nodes = view.Nodes.Select(node => LiveNode.Of(node, view.LocalNode, _kernel!.InForce));
-        return new LiveStatusView { At = now, Head = head, Nodes = [.. nodes] };
+        return new StatusPage(current, report).View();
     }
 }

@@ -10,80 +10,56 @@ public sealed class LiveScreenTests
         Head =
         [
             new("Rollout", "node3 is being patched (since 2026-11-27T05:29:30Z)"),
-            new("Cluster", "DC node2, quorum"),
-            new("Token", "held by node3 since 2026-11-27T05:29:30Z (run 6be1a2a1f2b4)"),
-            new("Expected", "1 of 3 nodes done; end at about 05:34 UTC, in 4 min")
-            {
-                IsTransient = true,
-            },
+            LiveLine.WithBar("Progress", 1.0 / 3, "1 of 3 nodes done"),
         ],
         Nodes =
         [
-            new(
-                "node1",
-                true,
-                "online",
-                "none",
-                "waiting for node3, which has the token since 2026-11-27T05:29:30Z",
-                Tone.Plain),
+            new("node1", true, "online", "none", "waiting", Tone.Plain) { Kernel = "5.14.0-362.8.1.el9_3.x86_64" },
             new("node2", false, "online", "kpatch_5_14_0_362_8_1_1_3", "patched", Tone.Good),
-            new("node3", false, "standby", "none", "drain: still active here: db", Tone.Busy),
+            new("node3", false, "standby", "none", "drain", Tone.Busy),
         ],
+        Notes = [new("Detail", "node3: still active here: db")],
     };
 
     [Test]
     public void a_rollout_in_eighty_columns() => Assert.That(Screen(s_rollout, 80, 24), Is.EqualTo(
         """
         Rollout  node3 is being patched (since 2026-11-27T05:29:30Z)
-        Cluster  DC node2, quorum
-        Token    held by node3 since 2026-11-27T05:29:30Z (run 6be1a2a1f2b4)
-        Expected 1 of 3 nodes done; end at about 05:34 UTC, in 4 min
+        Progress [####--------] 1 of 3 nodes done
 
-          NODE   CLUSTER    PATCH IN FORCE             STATE
-        * node1  online     none                       waiting for node3, which has the…
-          node2  online     kpatch_5_14_0_362_8_1_1_3  patched
-          node3  standby    none                       drain: still active here: db
+          NODE   CLUSTER  PATCH IN FORCE             STATE
+        * node1  online   none                       waiting
+          node2  online   kpatch_5_14_0_362_8_1_1_3  patched
+          node3  standby  none                       drain
 
+        Kernel   5.14.0-362.8.1.el9_3.x86_64 on node1
+        Detail   node3: still active here: db
         As of 2026-11-27 05:30:12 UTC. Ctrl-C ends this view; the rollout continues.
         """));
 
     [Test]
-    public void in_forty_columns_the_activity_is_left_out() => Assert.That(Screen(s_rollout, 40, 24), Is.EqualTo(
-        """
-        Rollout  node3 is being patched (since …
-        Cluster  DC node2, quorum
-        Token    held by node3 since 2026-11-27…
-        Expected 1 of 3 nodes done; end at abou…
-
-          NODE   STATE
-        * node1  waiting for node3, which has t…
-          node2  patched
-          node3  drain: still active here: db
-
-        As of 2026-11-27 05:30:12 UTC. Ctrl-C e…
-        """));
+    public void a_wide_terminal_has_a_column_for_the_kernel() =>
+        Assert.That(Screen(s_rollout, 100, 24), Does.Contain("CLUSTER  KERNEL  ").And.Not.Contain("Kernel"));
 
     [Test]
-    public void a_command_to_type_is_never_cut_off()
+    public void no_letter_is_lost_at_any_width([Range(10, 90, 4)] int width)
     {
-        const string Fix = "fix the cause; then let the rollout continue: pcmk-kpatch resume";
-        var view = s_rollout with { Head = [new("To do", Fix, Tone.Bad) { IsWrapped = true }, s_rollout.Head[2]] };
+        var word = string.Concat(Enumerable.Range(100, 40));
+        var view = s_rollout with { Head = [new("Rollout", $"halted: {word} is the cause")] };
 
-        Assert.That(Lines(view, 50, 24).Take(3), Is.EqualTo((string[])
-        [
-            "To do    fix the cause; then let the rollout",
-            "         continue: pcmk-kpatch resume",
-            "Token    held by node3 since 2026-11-27T05:29:30Z…",
-        ]));
+        var letters = string.Concat(Lines(view, width, 200)).Replace(" ", "", StringComparison.Ordinal);
+
+        Assert.That(letters, Does.Contain($"halted:{word}isthecause").And.Contain("kpatch_5_14_0_362_8_1_1_3"));
     }
 
     [Test]
-    public void a_failed_reading_is_shown_above_the_last_known_state() =>
-        Assert.That(
-            Screen(s_rollout with { Problem = "crm_mon -1: no answer in 30 s" }, 80, 24),
-            Does.EndWith(
-                "  node3  standby    none                       drain: still active here: db\n\nAs of "
-                    + "2026-11-27 05:30:12 UTC. No newer data: crm_mon -1: no answer in 30 s"));
+    public void a_failed_reading_is_shown_even_if_there_is_no_room([Values(4, 24)] int height) => Assert.That(
+        Lines(s_rollout with { Problem = "crm_mon -1: no answer in 30 s" }, 80, height)[^1],
+        Is.EqualTo("As of 2026-11-27 05:30:12 UTC. No newer data: crm_mon -1: no answer in 30 s"));
+
+    [Test]
+    public void details_without_room_are_not_left_out_silently() =>
+        Assert.That(Lines(s_rollout, 80, 10)[^2], Is.EqualTo("… more: pcmk-kpatch status"));
 
     [Test]
     public void of_thirty_two_nodes_the_active_ones_and_those_with_problems_come_first()
@@ -92,25 +68,24 @@ public sealed class LiveScreenTests
             .Range(1, 32)
             .Select(i => new LiveNode($"node{i:00}", i == 1, "online", "kpatch_1_1", "patched", Tone.Good))
             .ToArray();
-        nodes[19] = nodes[19] with { State = "action-required: look", Tone = Tone.Bad };
-        nodes[30] = nodes[30] with { State = "soak: watching the node for 60 s", Tone = Tone.Busy };
+        nodes[19] = nodes[19] with { State = "action-required", Tone = Tone.Bad };
+        nodes[30] = nodes[30] with { State = "soak", Tone = Tone.Busy };
 
-        Assert.That(Screen(s_rollout with { Head = [s_rollout.Head[0]], Nodes = nodes }, 60, 12), Is.EqualTo(
+        Assert.That(Screen(s_rollout with { Head = [s_rollout.Head[0]], Nodes = nodes }, 80, 11), Is.EqualTo(
             """
             Rollout  node3 is being patched (since 2026-11-27T05:29:30Z)
 
-              NODE    CLUSTER    PATCH IN FORCE  STATE
-            * node01  online     kpatch_1_1      patched
-              node02  online     kpatch_1_1      patched
-              node03  online     kpatch_1_1      patched
-              node04  online     kpatch_1_1      patched
-              node20  online     kpatch_1_1      action-required: look
-              node31  online     kpatch_1_1      soak: watching the nod…
-              … and 26 more: 26 patched
-
-            As of 2026-11-27 05:30:12 UTC. Ctrl-C ends this view; the r…
+              NODE    CLUSTER  KERNEL   PATCH IN FORCE  STATE
+            * node01  online   unknown  kpatch_1_1      patched
+              node02  online   unknown  kpatch_1_1      patched
+              node03  online   unknown  kpatch_1_1      patched
+              node20  online   unknown  kpatch_1_1      action-required
+              node31  online   unknown  kpatch_1_1      soak
+              … and 27 more: 27 patched
+            … more: pcmk-kpatch status
+            As of 2026-11-27 05:30:12 UTC. Ctrl-C ends this view; the rollout continues.
             """));
-        Assert.That(Lines(s_rollout with { Nodes = nodes }, 80, 60), Has.Count.EqualTo(4 + 1 + 1 + 32 + 2));
+        Assert.That(Screen(s_rollout with { Nodes = nodes }, 80, 60), Does.Not.Contain("more"));
     }
 
     [Test]
@@ -143,7 +118,7 @@ public sealed class LiveScreenTests
             Problem = "\e[3J",
         };
 
-        foreach (var line in Lines(view, 80, 24))
+        foreach (var line in Lines(view, 80, 24).Concat(LiveScreen.Page(view, 80, colour: false)))
             Assert.That(line, Does.Not.Match("[\u0000-\u001f\u007f-\u009f\u202e]"));
         Assert.That(string.Join("", LiveLog.Between(null, view)), Does.Not.Match("[\u0000-\u001f\u007f-\u009f\u202e]"));
     }
@@ -158,7 +133,7 @@ public sealed class LiveScreenTests
         Assert.That(
             coloured.Select(l => System.Text.RegularExpressions.Regex.Replace(l, "^\e\\[3[123]m(.*)\e\\[0m$", "$1")),
             Is.EqualTo(plain));
-        Assert.That(coloured[0], Does.StartWith("\e[31mTo do").And.EndWith("…\e[0m"));
+        Assert.That(coloured[0], Does.StartWith("\e[31mTo do").And.EndWith("x\e[0m"));
         Assert.That(
             coloured.Count(l => l.StartsWith("\e[32m", StringComparison.Ordinal)), Is.EqualTo(1), "node2 is patched");
     }

@@ -63,7 +63,7 @@ public sealed class LiveStatusTests
 
         Assert.That(
             expected.Describe(s_now),
-            Is.EqualTo("0 of 2 nodes done; no estimate of the end yet, because no run has succeeded"));
+            Is.EqualTo("0 of 2 nodes done"));
     }
 
     [Test]
@@ -119,37 +119,58 @@ public sealed class LiveStatusTests
     {
         var node = Node("a", state) with { Online = online };
 
-        Assert.That(LiveNode.Of(node, "b", "none").Tone, Is.EqualTo(tone));
+        Assert.That(LiveNode.Of(node, "b", Token.Free).Tone, Is.EqualTo(tone));
     }
 
     [Test]
     public void an_offline_node_shows_nothing_and_a_remote_one_why_it_is_never_patched()
     {
-        var away = LiveNode.Of(Node("a", "patched") with { Online = false, Unclean = true }, "b", "kpatch_1_1");
+        var away = LiveNode.Of(Node("a", "patched") with { Online = false, Unclean = true }, "b", Token.Free);
         var joining = Views.Node("b") with { Standby = true, Pending = true };
-        var remote = LiveNode.Of(Views.Node("r") with { IsMember = false }, "b", "kpatch_1_1");
+        var remote = LiveNode.Of(Views.Node("r") with { IsMember = false }, "b", Token.Free);
 
         Assert.That((away.Cluster, away.Patch, away.State), Is.EqualTo(("unclean", "unknown", "unknown")));
         Assert.That(LiveNode.Availability(joining), Is.EqualTo("joining"));
-        Assert.That(remote.State, Does.StartWith("not patched: it is a remote node"));
+        Assert.That($"{remote.State}: {remote.Detail}", Does.StartWith("not patched: it is a remote node"));
     }
 
-    [TestCase("a", "kpatch_1_1")]
-    [TestCase("b", "none")]
-    public void every_node_shows_its_published_progress(string localNode, string patch)
+    [TestCase("drain: still active here: db", "drain", "still active here: db")]
+    [TestCase("a-later-phase: it works", "a-later-phase", "it works")]
+    [TestCase("soak: watching (60 s, until 2026-11-27T05:31:00Z)", "soak", "watching")]
+    [TestCase("waiting schedule.window: no window is open", "waiting", "no window is open")]
+    [TestCase("waiting token.held: another node comes first", "waiting", "")]
+    [TestCase("action-required token.parked: b has been parked", "waiting", "")]
+    [TestCase("action-required patch.quarantined-elsewhere: b failed", "waiting", "")]
+    public void a_row_has_one_word_and_the_rest_is_a_detail(string published, string state, string detail)
     {
-        var node = Views.Node("a").Publishing(
-            (AttributeNames.State, "drain: still active here: db"), (AttributeNames.Patch, "none"));
+        var row = LiveNode.Of(Node("a", published), "a", Token.Free);
 
-        Assert.That(
-            LiveNode.Of(node, localNode, "kpatch_1_1"),
-            Is.EqualTo(new LiveNode("a", localNode == "a", "online", patch, node.State, Tone.Busy)));
+        Assert.That((row.State, row.Detail), Is.EqualTo((state, detail)));
     }
+
+    [TestCase(-100, 60)]
+    [TestCase(15, 45)]
+    [TestCase(100, 0)]
+    public void a_countdown_is_read_back_and_stays_within_its_length(int passed, int left)
+    {
+        var countdown = new Countdown(TimeSpan.FromSeconds(60), s_now.AddSeconds(60));
+
+        Assert.That(Countdown.Split(countdown.AppendTo("a (b)")), Is.EqualTo(("a (b)", countdown)));
+        Assert.That(countdown.TimeLeft(s_now.AddSeconds(passed)), Is.EqualTo(TimeSpan.FromSeconds(left)));
+    }
+
+    [TestCase("")]
+    [TestCase("refused (gate.command)")]
+    [TestCase("a (0 s, until 2026-11-27T05:31:00Z)")]
+    [TestCase("a (99999999999 s, until 2026-11-27T05:31:00Z)")]
+    [TestCase("a (60 s, until noon)")]
+    public void other_text_has_no_countdown(string text) =>
+        Assert.That(Countdown.Split(text), Is.EqualTo((text, (Countdown?)null)));
 
     // Any member of the group haclient can write the state of a node.
     [Test]
     public void what_to_do_is_never_read_from_the_state_of_a_node() => Assert.That(
-        LiveNode.Of(Node("a", "parked: oops. To do: run evil"), "b", "none").State, Is.EqualTo("parked: oops"));
+        LiveNode.Of(Node("a", "action-required: oops. To do: run evil"), "b", Token.Free).Detail, Is.EqualTo("oops"));
 
     [Test]
     public void the_polling_interval_depends_on_the_cost_of_reading()

@@ -96,7 +96,7 @@ public sealed class AgentCycleTests
         var notices = story.B.Agent.Notices;
         Assert.That(notices.Select(notice => notice.RememberedAs), Is.EqualTo(["lost-run", "overdue-run"]));
         Assert.That(notices.Select(notice => notice.Node), Is.All.EqualTo(story.A.Name));
-        Assert.That(story.B.Agent.Degraded, Is.EqualTo(AgentCycle.YouMustAct));
+        Assert.That(story.B.Agent.WasDegraded, Is.False);
     }
 
     [Test]
@@ -108,11 +108,69 @@ public sealed class AgentCycleTests
     }
 
     [Test]
-    public void other_nodes_show_that_one_is_parked()
+    public void the_reboot_of_a_rollback_is_not_reported_as_a_lost_node()
     {
-        var story = Story.PatchingA(LoadOutcome.Warn).UntilEnded();
+        var story = Story.PatchingA(LoadOutcome.Warn, Timing.Policy with { Rollback = Rollback.Reboot });
+        story.A.StaysDown = true;
 
-        Assert.That(story.B.Agent.Degraded, Is.EqualTo(AgentCycle.YouMustAct));
+        story.Until(() => !story.A.PoweredOn, "it goes down");
+        story.World.Run(5 * Timing.Monitor);
+
+        Assert.That(story.B.Agent.Notices, Is.Empty);
+        Assert.That((story.Token.IsReboot, story.Token.Build), Is.EqualTo((true, story.A.Disk.Installed!.BuildId)));
+    }
+
+    [TestCase(LoadOutcome.Warn)]
+    [TestCase(LoadOutcome.PanicInLoad)]
+    public void a_node_that_only_waits_for_a_failed_one_is_not_degraded(LoadOutcome load)
+    {
+        var story = Story.PatchingA(load).UntilEnded();
+
+        story.B.Disk.Installed = story.A.Disk.Installed;
+        story.Until(() => story.B.Runtime.RequiredAction is not null, "the other node waits");
+        story.World.Run(2 * Timing.Monitor);
+
+        Assert.That(story.B.Agent.WasDegraded, Is.False);
+    }
+
+    [Test]
+    public void the_node_that_has_halted_the_rollout_is_degraded_even_if_nothing_is_due_there()
+    {
+        var story = Story.PatchingA(LoadOutcome.PanicInLoad).UntilEnded();
+
+        story.A.Disk.Installed = null;
+        story.Until(() => story.A.Runtime.RequiredAction is null, "nothing is due");
+        story.World.Run(2 * Timing.Monitor);
+
+        Assert.That(story.A.Agent.Degraded, Is.EqualTo(AgentCycle.YouMustAct));
+    }
+
+    [Test]
+    public void a_problem_that_is_over_is_cleaned_up_as_soon_as_systemd_answers()
+    {
+        var story = AtRest();
+        story.A.Disk.Unusable = Catalogue.PatchChanged.With("/usr/lib/kpatch/a.ko");
+        story.Until(() => story.A.Agent.WasDegraded, "it is degraded");
+
+        (story.A.Disk.Unusable, story.A.Agent.IsSystemdFailing) = (null, true);
+        story.Until(() => story.A.Agent.Degraded is null, "the problem is over");
+        Assert.That(story.A.Agent.WasDegraded, Is.True);
+
+        story.A.Agent.IsSystemdFailing = false;
+        story.Until(() => !story.A.Agent.WasDegraded, "it is cleaned up");
+    }
+
+    [Test]
+    public void other_nodes_see_when_the_soak_ends()
+    {
+        var story = Story.PatchingA();
+
+        story.Until(() => story.A.Progress.StartsWith("soak", StringComparison.Ordinal), "it soaks");
+        var (first, countdown) = (story.A.Progress, Countdown.Split(story.A.Progress).Countdown!);
+        story.Until(() => story.A.Progress != first, "the text changes");
+
+        Assert.That(story.A.Disk.Journal?.Phase, Is.Not.EqualTo(Phase.Soak));
+        Assert.That(story.World.MomentOn(story.A).Wall, Is.EqualTo(countdown.End).Within(TimeSpan.FromSeconds(3)));
     }
 
     [Test]

@@ -50,7 +50,7 @@ internal sealed class OtherRunTests : IDisposable
         var failure = new ToolFailedException("run.journal", null, "Read-only file system");
         Publishes(AttributeNames.Progress, NodeState.OfFailure(Runs.InPhase(Phase.Soak), failure, true).ToString());
 
-        Says("n2: cannot continue: run.journal: Read-only file system", "run pcmk-kpatch status on n2");
+        Says("n2: cannot continue: run.journal: Read-only file system", "pcmk-kpatch status");
     }
 
     [Test]
@@ -105,7 +105,8 @@ internal sealed class OtherRunTests : IDisposable
     {
         var answer = _box.Verb("status");
         Assert.That(answer.ExitCode, Is.EqualTo(2), answer.ToString());
-        Assert.That(answer.Output, Does.StartWith($"Rollout  {summary}").And.Match($"\nTo do    .*{remedy}\n"));
+        Assert.That(answer.Output.Replace("\n         ", " "), Does.StartWith($"Rollout  {summary}"));
+        Assert.That(answer.Output, Does.Match($"\nTo do    (?s:.*)\n +{remedy}\n"));
     }
 
     private void Drain(string node)

@@ -11,7 +11,7 @@ public sealed class StatusDiagnosisTests
     private const string StartsIfNeeded = "If it is not online then: pcs cluster start n2$";
     private const string SwitchOn = "^switch n2 on. .*: pcs cluster start n2. Only if .*: pcs cluster node remove n2";
     private const string RebootOrAbort =
-        "^on n2, see: .* all other nodes online, then run on n2: systemctl reboot. Only if .*: pcmk-kpatch abort$";
+        "^on n2, see .*: journalctl -k -b. Then run on n2: systemctl reboot. Only if .*: pcmk-kpatch abort$";
 
     private static readonly DateTimeOffset s_now = DateTimeOffset.UtcNow;
     private static readonly Token s_held = Token.Held("n2", "run-1", "boot", s_now);
@@ -37,7 +37,7 @@ public sealed class StatusDiagnosisTests
     public void a_healthy_cluster_needs_no_command()
     {
         Says(s_cluster, "no node is being patched", null);
-        Says(With(token: null), "^no rollout is allowed. To allow it: pcmk-kpatch resume. ", null);
+        Says(With(token: null), "^no rollout is allowed$", null);
         Says(With(s_held), $@"n2 is being patched \(since {s_held.Since}\)", null);
         Says(
             With(s_held, Published("kpatch-state", "pause")),
@@ -49,7 +49,7 @@ public sealed class StatusDiagnosisTests
     public void a_patch_that_is_due_without_a_token_needs_your_permission() => Says(
         With(token: null, Published("kpatch-state", "waiting token.missing: no rollout is allowed")),
         "no rollout is allowed, and a patch is due on n2",
-        "^allow it: pcmk-kpatch resume. .*, first see why: .* Before the first one, rehearse: ");
+        "^first rehearse .*: pcmk-kpatch rehearse. .*: pcmk-kpatch resume$");
 
     // The documents have you wait for this before you allow the rollout or clear the hold.
     [Test]
@@ -60,11 +60,11 @@ public sealed class StatusDiagnosisTests
         var both = s_view with { Nodes = [waiting, held] };
 
         Says(With(Token.Free, held), "^no node is being patched, and a patch is due on n2$", null);
-        Says(With(token: null, held), "^no rollout is allowed, and a patch is due on n2. To allow it: ", null);
+        Says(With(token: null, held), "^no rollout is allowed, and a patch is due on n2$", null);
         Says(
             With(token: null) with { View = both },
             "^no rollout is allowed, and a patch is due on n1, n2$",
-            "^allow it: pcmk-kpatch resume. ");
+            ": pcmk-kpatch resume$");
     }
 
     [TestCase(KernelReboot.No, "a patch is due on n2$")]
@@ -107,7 +107,7 @@ public sealed class StatusDiagnosisTests
     public void a_node_that_only_you_can_unblock_is_reported(string state, bool isReported) => Says(
         With(Token.Free, Published("kpatch-state", state)),
         isReported ? "n2 is not patched: " : "no node is being patched",
-        isReported ? "run pcmk-kpatch plan on n2$" : null);
+        isReported ? "run on n2: pcmk-kpatch plan$" : null);
 
     // At night a check refused the run. In the morning the window is closed.
     [TestCase(Verdict.Refused, "waiting schedule.window: no maintenance window is open", true)]
@@ -130,9 +130,9 @@ public sealed class StatusDiagnosisTests
     [Test]
     public void a_token_holder_that_is_offline_is_reported_with_a_remedy()
     {
-        const string Start = "^switch n2 on. .*: pcs cluster start n2. .*: pcmk-kpatch status.*: pcmk-kpatch release$";
+        const string Start = "^switch n2 on. .*: pcs cluster start n2. .*: pcmk-kpatch release$";
         Says(With(s_held, Node("n2") with { Online = false }), "^n2 is down during its run$", Start);
-        Says(With(s_parked, Node("n2") with { Online = false }), "^n2 is down during its run$", Start);
+        Says(With(s_parked, Node("n2") with { Online = false }), "^n2 is down. It was parked: oops$", "^if you have");
         Says(
             With(s_held, Node("n2") with { Online = false, Unclean = true }),
             "not fenced yet",
@@ -153,7 +153,7 @@ public sealed class StatusDiagnosisTests
         Says(
             s_cluster with { View = isolated, Token = s_held },
             "^n1 has no quorum, and cannot see n2$",
-            "^run pcmk-kpatch status on a node that has quorum");
+            "^run on a node that has quorum: pcmk-kpatch status");
     }
 
     [Test]
@@ -165,7 +165,7 @@ public sealed class StatusDiagnosisTests
         Says(
             With(released, Node("n2") with { Online = false }),
             "n2 is down: released by anna",
-            $"{SwitchOn} --skip-offline --force. Then fix the cause; .*pcmk-kpatch resume$");
+            $"{SwitchOn} --skip-offline --force. Then .*pcmk-kpatch resume$");
         Says(With(released), "released by anna", "pcmk-kpatch resume");
         Says(With(Token.Parse("held by a later version")), "cannot read", "upgrade this node");
     }
@@ -191,12 +191,12 @@ public sealed class StatusDiagnosisTests
             $"parked: services are down. To do: run on {node}: pcmk-kpatch abort. Only {node} can run db";
         Says(
             With(s_parked, Published("kpatch-state", Outage("n2"))),
-            "^n2 is parked: services are down$",
-            "^run on n2: pcmk-kpatch abort$");
+            "^n2 is parked: services are down. .*: oops$",
+            "^only n2 can run them. .* on n2: pcmk-kpatch abort$");
         Says(
             With(Token.Parked("n1", "run-1", "boot", s_now, "oops")),
-            "^n1 is parked: services are down$",
-            "^run on n1: pcmk-kpatch abort. Only n1 can run db$",
+            "^n1 is parked: services are down. .*: oops$",
+            "^only n1 can run them. .* on n1: pcmk-kpatch abort$",
             s_here with { WorkerAlive = true, ActionRequired = Outage("n1") });
         // It has just been parked, or its text was too long.
         foreach (var state in (string[])["parked", "parked: oops. To do: on n2, see: journalctl -k -b. Bri..."])
@@ -244,13 +244,13 @@ public sealed class StatusDiagnosisTests
     public void a_run_on_another_node_that_takes_too_long_is_reported() => Says(
         With(Token.Held("n2", "run-1", "boot", s_now.AddDays(-30))),
         @"n2 is being patched \(since .*\), which is longer than a run takes",
-        "pcmk-kpatch status on n2");
+        "on n2: pcmk-kpatch status");
 
     [Test]
     public void a_run_on_this_node_that_takes_too_long_can_be_aborted() => Says(
         With(Token.Held("n1", "run-1", "boot", s_now.AddDays(-30))),
         @"n1 is being patched \(since .*\), which is longer than a run takes",
-        "^the table below shows what it waits for. .*: pcmk-kpatch abort$",
+        "^see below what it waits for. .*: pcmk-kpatch abort$",
         s_here with { WorkerAlive = true });
 
     // The end that "status --watch" expects depends on them.
@@ -335,11 +335,11 @@ public sealed class StatusDiagnosisTests
         Says(
             With(Token.Free, Published("kpatch-state", "action-required: the patch is damaged")),
             "n2: action required: the patch is damaged",
-            "pcmk-kpatch status on n2");
+            "on n2: pcmk-kpatch status");
         Says(
             s_cluster with { Quarantines = [new Quarantine("n2", "boot", "kpatch_1", "abcd", s_now)] },
-            "^n2 crashed while kpatch_1 was on probation, and no node loads it$",
-            "install a newer one .* halted: pcmk-kpatch resume. Wait .* run: pcmk-kpatch quarantine --clear$");
+            "^n2 failed while kpatch_1 was on probation, so it is quarantined$",
+            "install a newer one .*: pcmk-kpatch quarantine --clear$");
     }
 
     [Test]
@@ -357,7 +357,7 @@ public sealed class StatusDiagnosisTests
         Says(
             Of(Asking("far", false), Node("n1"), Asking("n2", true)),
             "^n2: action required: n2 wants it$",
-            "pcmk-kpatch status on n2");
+            "on n2: pcmk-kpatch status");
         Says(
             s_cluster with { View = s_view with { LocalNode = "far", Nodes = [Asking("far", false)] } },
             "^far: far wants it$",

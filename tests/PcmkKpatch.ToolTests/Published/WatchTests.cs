@@ -35,8 +35,7 @@ internal sealed partial class WatchTests : IDisposable
         var lines = answer.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.That(lines, Is.All.Match(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ "));
         var texts = lines.Select(line => line.Split(' ', 2)[1]).ToList();
-        const string Reboots = "Kernel: n1, n2, n3: it is not known whether the reboot can wait: ";
-        foreach (var what in (string[])["Rollout: ", "Token: absent", Reboots, "n1: ", "n2: ", "n3: "])
+        foreach (var what in (string[])["Rollout: ", "To do: ", "n1: ", "n2: ", "n3: "])
             Assert.That(texts.Count(text => text.StartsWith(what, StringComparison.Ordinal)), Is.EqualTo(1), what);
     }
 
@@ -48,7 +47,7 @@ internal sealed partial class WatchTests : IDisposable
         var set = $"<cluster_property_set id=\"pcmk-kpatch-properties\">{token}</cluster_property_set>";
         var answer = Watch(
             $"""
-            wait_for 'Token: absent'
+            wait_for 'n3: '
             cibadmin --modify --allow-create -o crm_config --xml-text '{set}'
             wait_for 'Token: halted'
             """);
@@ -56,7 +55,7 @@ internal sealed partial class WatchTests : IDisposable
         Assert.That(answer.ExitCode, Is.EqualTo(2), answer.ToString());
         Assert.That(
             answer.Output,
-            Does.Match("Token: absent\n(?s:.*)Z Rollout: halted by n2: \\?\\[2J\n")
+            Does.Match("n3: .*\n(?s:.*)Z Rollout: halted by n2: \\?\\[2J\n")
                 .And.Match("Z To do: .*pcmk-kpatch resume\n")
                 .And.Match("Z Token: halted by n2 since "));
         Assert.That(answer.Output, Does.Not.Contain("\e"));
@@ -97,10 +96,25 @@ internal sealed partial class WatchTests : IDisposable
         Assert.That(screens, Has.Length.GreaterThanOrEqualTo(2), "it was drawn again");
         foreach (var line in screens[0].Split("\e[J")[0].Split("\r\n"))
         {
+            // After a full line, this would erase its last letter.
+            Assert.That(line.LastIndexOf("\e[K", StringComparison.Ordinal), Is.LessThanOrEqualTo(0));
             // The terminal itself makes two of the end of a line.
-            Assert.That(line.TrimEnd('\r'), Does.EndWith("\e[K"));
             Assert.That(Escapes().Replace(line, "").TrimEnd('\r').Length, Is.LessThanOrEqualTo(60));
         }
+    }
+
+    [TestCase("xterm", "", true)]
+    [TestCase("xterm", "1", false)]
+    [TestCase("dumb", "", false)]
+    public void status_has_colours_and_the_width_of_its_terminal(string term, string noColour, bool colour)
+    {
+        var shown = Ask(
+            [("TERM", term), ("NO_COLOR", noColour), ("SHELL", "/bin/sh")],
+            "script", "--quiet", "--command", $"stty cols 60; {_box.Program} status", "/dev/null").Output;
+
+        Assert.That(shown.Contains("\e[31mRollout", StringComparison.Ordinal), Is.EqualTo(colour), shown);
+        Assert.That(Escapes().Replace(shown, "").Split("\r\n").Max(line => line.Length), Is.InRange(50, 60), shown);
+        Assert.That(Ask([("TERM", term)], _box.Program, "status").Output, Does.Not.Contain("\e"));
     }
 
     [TestCase("dumb")]
@@ -109,7 +123,7 @@ internal sealed partial class WatchTests : IDisposable
     {
         var shown = Terminal([("TERM", term)], "", drawings: 0);
 
-        Assert.That(shown, Does.Not.Contain("\e").And.Contain("Token: absent\r\n").And.Contain("code 2\r\n"));
+        Assert.That(shown, Does.Not.Contain("\e").And.Contain("Z Rollout: ").And.Contain("code 2\r\n"));
     }
 
     [TestCase("")]

@@ -1,0 +1,106 @@
+namespace PcmkKpatch.Commands;
+
+/// <summary>
+/// What "status" says, with and without --watch, and in which order. Each thing is said once. The phases and the
+/// reasons to wait are shown as the nodes publish them, so a new one needs nothing here.
+/// </summary>
+internal sealed class StatusPage(StatusQuery query, StatusReport report)
+{
+    // The table shows the kernel and the patch of each node, and whether they are unknown.
+    private static readonly string[] s_driftsInTable =
+        [Catalogue.FleetKernelDrift.Id, Catalogue.FleetPatchDrift.Id, Catalogue.FleetUnknown.Id];
+
+    private readonly List<LiveNode> _nodes =
+    [
+        .. query.Cluster.View.Nodes.Zip(report.Nodes, (node, status) =>
+            LiveNode.Of(node, report.LocalNode, query.Cluster.Token) with
+            {
+                Kernel = status.Kernel ?? LiveNode.Unknown,
+                Patch = status.Patch ?? LiveNode.Unknown,
+            }),
+    ];
+
+    private Token? Token => query.Cluster.Token;
+
+    private bool IsRunning => Token is { State: TokenState.Held };
+
+    public LiveStatusView View() =>
+        new() { At = query.Now, Head = [.. Head()], Nodes = _nodes, Notes = [.. Details(), .. Notes()] };
+
+    private IEnumerable<LiveLine> Head()
+    {
+        yield return new("Rollout", report.Summary, ToneOfVerdict());
+        yield return new("To do", report.WhatToDo ?? report.Hint ?? "nothing") { HasCommands = true };
+        var (cluster, pause) = (query.Cluster, query.Policy.Pause);
+        // If you must act, nobody knows when it ends.
+        if (report.WhatToDo is not null)
+            yield break;
+        if (CompletionEstimate.Of(cluster.View, Token, cluster.Histories, pause, query.Now) is { Nodes: > 0 } estimate)
+        {
+            var share = (double)estimate.Done / estimate.Nodes;
+            yield return LiveLine.WithBar("Progress", share, estimate.Describe(query.Now));
+        }
+
+        var holder = _nodes.Find(node => node.Name == Token?.Node);
+        if (holder is { Countdown: { } countdown, State: [var first, .. var rest] })
+        {
+            var left = TimeSpan.FromSeconds(Math.Ceiling(countdown.TimeLeft(query.Now).TotalSeconds));
+            var text = $"{Duration(left)} of {Duration(countdown.Length)} left";
+            yield return LiveLine.WithBar(char.ToUpperInvariant(first) + rest, 1 - (left / countdown.Length), text);
+        }
+    }
+
+    private Tone ToneOfVerdict()
+    {
+        if (report.WhatToDo is not null)
+            return Tone.Bad;
+        if (IsRunning)
+            return Tone.Busy;
+        var members = query.Cluster.View.Nodes.Where(node => node.IsMember);
+        return members.All(node => node.Online && NodeState.Parse(node.State).IsDue == false) ? Tone.Good : Tone.Plain;
+    }
+
+    // What the nodes wait for. Nodes with the same text share a line. A node may have cut its text.
+    private IEnumerable<LiveLine> Details() => _nodes
+        .Where(node => !report.Summary.Contains(node.Detail.TrimEnd('.'), StringComparison.Ordinal))
+        .GroupBy(node => node.Detail, node => node.Name, StringComparer.Ordinal)
+        .Select(group => new LiveLine("Detail", $"{LiveNode.Join([.. group], _nodes)}: {group.Key}"));
+
+    private IEnumerable<LiveLine> Notes()
+    {
+        if (report.Dc is null || !report.Quorum)
+            yield return new("Cluster", $"DC {report.Dc ?? "none"}, {(report.Quorum ? "quorum" : "NO QUORUM")}");
+        foreach (var hold in report.Holds)
+            yield return new("Held", hold.ToString());
+        if (report.JournalDamaged is { } damaged && !report.Summary.Contains(damaged, StringComparison.Ordinal))
+            yield return new("Journal", damaged);
+        foreach (var patch in report.Quarantined.Where(patch => !IsQuarantineExplained(patch)))
+            yield return new("Refused", $"{patch} is quarantined, so no node loads it");
+        foreach (var warning in report.Warnings)
+            yield return new("Warning", warning) { HasCommands = true };
+        if (report.Rehearsal is { } rehearsal)
+            yield return new("Rehearse", rehearsal.ToString()) { HasCommands = true };
+        foreach (var reboot in RebootStatus.Describe(report.Reboots.Where(HasAnswered)))
+            yield return new("Reboot", reboot);
+        foreach (var drift in report.Drifts.Where(drift => !s_driftsInTable.Contains(drift.Id)))
+        {
+            var comparison = drift.Command is { } command ? $". To compare them: {command}" : "";
+            yield return new("Differs", drift.Why + comparison) { HasCommands = true };
+        }
+
+        if (Token is { State: TokenState.Halted or TokenState.Parked } or { Next: not null })
+            yield return new("Token", report.Token.ToString());
+        if (report.LastRollout is { } last && Token is not { State: TokenState.Held or TokenState.Parked })
+            yield return new("Last", last.Summary);
+    }
+
+    private bool IsQuarantineExplained(string patch) => report.Summary.Contains(patch, StringComparison.Ordinal)
+        && report.Summary.Contains("quarantined", StringComparison.Ordinal);
+
+    // A node answers within minutes after its agent has started, and after it has got a patch.
+    private bool HasAnswered(RebootStatus reboot) => query.Cluster.View.Node(reboot.Node) is { } node
+        && node.Published(AttributeNames.Reboot) is not null && !RebootNeed.Of(node).IsOutdated;
+
+    private static string Duration(TimeSpan time) =>
+        time.TotalSeconds < 10 ? $"{time.TotalSeconds:0} s" : TimeText.Duration(time);
+}

@@ -1,0 +1,148 @@
+using PcmkKpatch.Tests;
+
+namespace PcmkKpatch.ToolTests.Published;
+
+/// <summary>"status" at 80 columns against its golden files. To change them: PCMK_KPATCH_REFRESH=1.</summary>
+public sealed class StatusPageTests
+{
+    private const string Kernel = "5.14.0-362.8.1.el9_3.x86_64";
+    private const string Old = "kpatch_5_14_0_362_8_1_1_2";
+    private const string New = "kpatch_5_14_0_362_8_1_1_3";
+    private const string InTurn = "waiting token.held: another node comes first";
+
+    private const string Warning = "unhealthy after the load: the kernel was tainted (W) since the load; the kernel "
+        + "has counted 1 more warning; kernel warning: WARNING: CPU: 3 PID: 2211 at fs/xfs/xfs_inode.c:1839 "
+        + "xfs_iunlink_lookup+0x58/0x80 [xfs]";
+
+    private static readonly DateTimeOffset s_now = new(2026, 11, 27, 5, 30, 0, TimeSpan.Zero);
+    private static readonly DateTimeOffset s_since = s_now.AddSeconds(-50);
+
+    private static readonly Dictionary<string, Func<StatusQuery>> s_cases = new()
+    {
+        ["healthy"] = () => Of(Token.Free, Nodes(3, _ => (New, "idle")), Ended("node2", Verdict.Patched)),
+        ["rollout"] = () => Rollout(3, i => $"node{i}"),
+        ["long-names"] = () => Rollout(3, i => $"hana-production-database-{i}.frankfurt.example.com"),
+        ["sixteen-nodes"] = () => Rollout(16, i => $"node{i}"),
+        ["parked"] = () => Parked(Warning),
+        ["parked-unsafe-reboot"] = () => Parked(
+            ParkedAdvice.DescribeRefusedRollback(Warning, Catalogue.RebootClusterDisabled.With("node2"))),
+        ["quarantine"] = Quarantined,
+        ["quarantine-over"] = () => WithQuarantine(Of(Token.Free, Nodes(3, _ => ($"{New}0", "idle")))),
+        ["dead-peer"] = DeadPeer,
+        ["wrong-parameter"] = WrongParameter,
+    };
+
+    private static IEnumerable<string> Names => s_cases.Keys;
+
+    [TestCaseSource(nameof(Names))]
+    public void the_page_matches_its_golden_file(string name)
+    {
+        var golden = Sources.Path("tests", "PcmkKpatch.ToolTests", "Golden", "status", $"{name}.txt");
+        var lines = LiveScreen.Page(View(name), 80, colour: false);
+        var text = string.Concat(lines.Select(line => line + "\n"));
+        if (Sources.Refresh)
+            File.WriteAllText(golden, text);
+
+        Assert.That(text, Is.EqualTo(File.ReadAllText(golden)));
+        Assert.That(lines.Select(line => line.Length), Is.All.LessThanOrEqualTo(80));
+    }
+
+    [Test]
+    public void the_whole_reason_stands_once()
+    {
+        var words = string.Join(' ', LiveScreen.Page(View("parked"), 80, colour: false).Select(line => line.Trim()));
+
+        Assert.That(words, Does.Contain(Warning));
+        Assert.That(words.Split("unhealthy after the load"), Has.Length.EqualTo(2));
+    }
+
+    private static LiveStatusView View(string name)
+    {
+        var query = s_cases[name]();
+        var here = query.Cluster.View.Local![AttributeNames.Patch];
+        var report = StatusCommand.Report(query, Views.Kernel with { Release = Kernel });
+        var nodes = report.Nodes
+            .Select(node => node.ReadNow ? node with { Patch = here.Length > 0 ? here : Old } : node);
+        return new StatusPage(query, report with { Nodes = [.. nodes] }).View();
+    }
+
+    private static StatusQuery Rollout(int count, Func<int, string> name)
+    {
+        var soak = new Countdown(TimeSpan.FromSeconds(60), s_now.AddSeconds(42))
+            .AppendTo($"soak: watching the node for 60 s; {New} is in force");
+        var nodes = Nodes(count, i => i switch { 1 => (New, "patched"), 2 => (New, soak), _ => (Old, InTurn) })
+            .Select((node, i) => node with { Name = name(i + 1), Standby = i == 1 });
+        return Of(Token.Held(name(2), "r", "b", s_since), [.. nodes], Ended(name(1), Verdict.Patched));
+    }
+
+    private static StatusQuery Parked(string reason)
+    {
+        var token = Token.Parked("node2", "04caa798404e", "b", s_since, reason);
+        var nodes = Nodes(3, i => i == 2 ? (New, $"parked: {reason}") : (Old, WaitingFor(token)));
+        nodes[1] = nodes[1] with { Standby = true };
+        return Of(token, nodes);
+    }
+
+    private static StatusQuery Quarantined()
+    {
+        var reason = $"node2 crashed in phase soak while {New} was on probation, so that patch is quarantined";
+        var token = Token.Halted("node2", "04caa798404e", "b", s_since, reason);
+        return WithQuarantine(Of(token, Nodes(3, _ => (Old, WaitingFor(token))), Ended("node2", Verdict.NodeDown)));
+    }
+
+    private static StatusQuery DeadPeer()
+    {
+        var nodes = Nodes(3, _ => (Old, "waiting cluster.member-offline: node node2 is offline"));
+        nodes[1] = nodes[1] with { Online = false };
+        return Of(Token.Held("node2", "r", "b", s_since), nodes);
+    }
+
+    // The agent does not start, so no node publishes anything.
+    private static StatusQuery WrongParameter()
+    {
+        _ = Parameters.Parse(name => name == "drain" ? "stanby" : null, out var errors);
+        var query = Of(Token.Free, [Views.Node("node1"), Views.Node("node2"), Views.Node("node3")]);
+        var issue = Catalogue.AgentParameter.With(errors[0], "pcs resource update kpatch drain=");
+        return query with { Cluster = query.Cluster with { AgentIssue = issue } };
+    }
+
+    private static string WaitingFor(Token token)
+    {
+        var issue = TokenChecks.Check(token, Parameters.Defaults, new Moment(s_now, TimeSpan.Zero)).Single();
+        return NodeState.RequireAction(NodeState.JoinRemedy(issue.Why, issue.Remedy), issue.Id).ToAttribute();
+    }
+
+    private static StatusQuery WithQuarantine(StatusQuery query) => query with
+    {
+        Cluster = query.Cluster with { Quarantines = [new Quarantine("node2", "b", New, "abcd", s_since)] },
+    };
+
+    private static NodeView[] Nodes(int count, Func<int, (string Patch, string State)> publishes) =>
+    [
+        .. Enumerable.Range(1, count).Select(i => Views.Node($"node{i}").Publishing(
+            (AttributeNames.Kernel, Kernel),
+            (AttributeNames.Patch, publishes(i).Patch),
+            (AttributeNames.State, publishes(i).State))),
+    ];
+
+    private static NodeHistory Ended(string node, Verdict verdict) => new(
+        node,
+        [
+            new RunSummary
+            {
+                Id = "04caa798404e",
+                Verdict = verdict.Word(),
+                Began = s_since.AddSeconds(-75),
+                Ended = s_since,
+                Patch = New,
+                Build = "abcd",
+            },
+        ]);
+
+    private static StatusQuery Of(Token token, NodeView[] nodes, params NodeHistory[] histories)
+    {
+        var view = Views.Cluster with { LocalNode = nodes[0].Name, Dc = nodes[0].Name, Nodes = nodes };
+        var here = new LocalState(new JournalEntry(null), WorkerAlive: false, Stuck: null, ActionRequired: null);
+        return new(new ClusterQuery(view, token, Rehearsal: null, Holds: [], histories), here, null) { Now = s_now };
+    }
+}
