@@ -33,6 +33,8 @@ internal sealed class Agent(ILogger log)
             return ExitCode.Success;
         }
 
+        if (action is "wake")
+            return Attempt.Run(Wake) is { } failure ? Fail(ExitCode.Generic, failure) : ExitCode.Success;
         if (action is not ("start" or "stop" or "monitor" or "validate-all"))
         {
             const string Known = "start, stop, monitor, meta-data and validate-all are there";
@@ -171,6 +173,19 @@ internal sealed class Agent(ILogger log)
         if (!OcfEnvironment.IsProbe)
             Cycle.CleanUp(token: null);
         return null;
+    }
+
+    // No operation of Pacemaker: pcmk-kpatch-wake.service calls it.
+    private void Wake()
+    {
+        // Pacemaker first links the old CIB to a backup, which starts this. The new one follows a moment later.
+        Thread.Sleep(TimeSpan.FromMilliseconds(300));
+        var host = new ThisHost(CrmNode.LocalName);
+        if (!IsByHand(ReadParameters()) && host.ReadPolicy() is { } policy)
+        {
+            WakeUp.StartWorkerIfNeeded(
+                new AgentNode(host, _kernel, log), policy, () => AgentHistory.IsMonitored(host.Node));
+        }
     }
 
     private ExitCode Stop()
