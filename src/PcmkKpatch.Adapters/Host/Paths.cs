@@ -18,6 +18,9 @@ internal static class Paths
     /// <summary>The last runs that ended, one file each, without rehearsals.</summary>
     public const string History = State + "/history";
 
+    /// <summary>The runs that each node has published in the CIB, one file for each node.</summary>
+    public const string Summaries = State + "/summaries";
+
     /// <summary>The last rehearsals that ended.</summary>
     public const string Rehearsed = State + "/rehearsed.json";
 
@@ -67,6 +70,9 @@ internal static class Paths
 
     /// <summary>The node attributes as they were last published.</summary>
     public const string Published = Runtime + "/published";
+
+    /// <summary>A hash of each published history that is copied to <see cref="Summaries"/>.</summary>
+    public const string Copied = Runtime + "/copied";
 
     /// <summary>Written when this node begins to check itself. Its time says when the next check is due.</summary>
     public const string SelfChecked = Runtime + "/self-checked";
