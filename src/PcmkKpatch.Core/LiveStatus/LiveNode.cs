@@ -18,7 +18,7 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
     /// <summary>The running kernel.</summary>
     public string Kernel { get; init; } = Unknown;
 
-    /// <summary>What it waits for, or why its run has ended. Empty if the CIB says that already.</summary>
+    /// <summary>What it waits for, or why its run has ended. Empty if that is shown anyway.</summary>
     public string Detail { get; init; } = "";
 
     /// <summary>The wait in which its run is, or null.</summary>
@@ -43,7 +43,7 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
             _ => (PlainText.Clean(published.Word, LongestState), ToneOf(node, published)),
         };
         var patch = node.Published(AttributeNames.Patch) ?? Unknown;
-        var isKnown = isOnlyWaiting || state == "parked" || published.Cause == Catalogue.PatchQuarantined.Id
+        var isKnown = isOnlyWaiting || state == "parked" || IsShownAnyway(published, countdown)
             || (state == "halted" && published.Cause.Length == 0);
         return new LiveNode(node.Name, node.Name == localNode, Availability(node), patch, state, tone)
         {
@@ -74,6 +74,11 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
             ? $"all nodes except {string.Join(", ", others)}"
             : string.Join(", ", names);
     }
+
+    // By the row of another node, the line about a quarantine, or the bar of the soak.
+    private static bool IsShownAnyway(NodeState published, Countdown? countdown) =>
+        published.Cause == Catalogue.ClusterMemberOffline.Id || published.Cause == Catalogue.PatchQuarantined.Id
+        || (published.RunPhase == Phase.Soak && countdown is not null);
 
     private static Tone ToneOf(NodeView node, NodeState published)
     {

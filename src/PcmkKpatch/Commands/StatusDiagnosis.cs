@@ -92,7 +92,8 @@ internal sealed class StatusDiagnosis(StatusQuery query)
         if (Agent is null or { Severity: Severity.Note })
             return null;
         string?[] steps = [Agent.Remedy, Agent.Command];
-        return new(Agent.Why, string.Join(": ", steps.Where(step => !string.IsNullOrEmpty(step))));
+        var cause = Agent.Id == Catalogue.AgentParameter.Id ? "no node is patched, because a parameter is wrong: " : "";
+        return new(cause + Agent.Why, string.Join(": ", steps.Where(step => !string.IsNullOrEmpty(step))));
     }
 
     // A check refuses the run there again and again.
@@ -369,7 +370,7 @@ internal sealed class StatusDiagnosis(StatusQuery query)
 
     private Advice? AboutQuarantine() => query.Cluster.Quarantines
         .Select(one => Catalogue.PatchQuarantinedElsewhere.With(one.Node, one.Patch))
-        .Select(issue => new Advice($"{issue.Why}, so it is quarantined", query.Steps.HowToEndQuarantine()))
+        .Select(issue => new Advice($"{issue.Why}, so that patch is quarantined", query.Steps.HowToEndQuarantine()))
         .FirstOrDefault();
 
     private bool IsAboutKnownQuarantine(string requiredAction) => query.Cluster.Quarantines.Count > 0

@@ -136,7 +136,7 @@ public sealed class LiveStatusTests
 
     [TestCase("drain: still active here: db", "drain", "still active here: db")]
     [TestCase("a-later-phase: it works", "a-later-phase", "it works")]
-    [TestCase("soak: watching (60 s, until 2026-11-27T05:31:00Z)", "soak", "watching")]
+    [TestCase("pause: watching (60 s, until 2026-11-27T05:31:00Z)", "pause", "watching")]
     [TestCase("waiting schedule.window: no window is open", "waiting", "no window is open")]
     [TestCase("waiting token.held: another node comes first", "waiting", "")]
     [TestCase("action-required token.parked: b has been parked", "waiting", "")]

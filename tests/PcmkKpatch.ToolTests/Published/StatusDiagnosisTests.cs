@@ -338,7 +338,7 @@ public sealed class StatusDiagnosisTests
             "on n2: pcmk-kpatch status");
         Says(
             s_cluster with { Quarantines = [new Quarantine("n2", "boot", "kpatch_1", "abcd", s_now)] },
-            "^n2 failed while kpatch_1 was on probation, so it is quarantined$",
+            "^n2 failed while kpatch_1 was on probation, so that patch is quarantined$",
             "install a newer one .*: pcmk-kpatch quarantine --clear$");
     }
 
