@@ -9,7 +9,8 @@ namespace PcmkKpatch.Host;
 /// </summary>
 internal sealed class HistoryFolder(string folder)
 {
-    private const int MostRuns = 100;
+    public const int MostRuns = 100;
+
     private const int LongestId = 64;
     private readonly HashSet<string> _readable = [];
 
@@ -91,9 +92,7 @@ internal sealed class HistoryFolder(string folder)
     }
 
     private static bool IsPostponedAgain(Run run, Run before) =>
-        RunSummary.Of(run).IsPostponed
-        && RunSummary.Of(before).IsPostponed
-        && before.Patch?.BuildId == run.Patch?.BuildId;
+        RunSummary.Of(before).IsRepeatedBy(RunSummary.Of(run));
 
     // The id may come from the token in the CIB, which can contain anything.
     private static string NameOf(Run run)

@@ -8,13 +8,22 @@ public sealed record PastRun(string Node, RunSummary Summary)
     /// <summary>The complete record; null if only the other node has it.</summary>
     public Run? Record { get; init; }
 
-    /// <summary>The run has not ended. Its summary then describes the current state.</summary>
-    public bool IsOpen => Record is { Ended: null };
+    /// <summary>The token, if nothing else is known of the run, because it has not ended on another node.</summary>
+    public Token? Token { get; private init; }
 
-    public bool IsParked => IsOpen && Record!.Phase == Phase.Parked;
+    /// <summary>Runs of this node may be missing right before this one.</summary>
+    public bool FollowsGap { get; init; }
+
+    /// <summary>The run has not ended. Its summary then describes the current state.</summary>
+    public bool IsOpen => Record is { Ended: null } || Token is not null;
+
+    public bool IsParked => Record is { Ended: null, Phase: Phase.Parked } || Token is { State: TokenState.Parked };
 
     /// <summary>The run continues, and its verdict is open.</summary>
-    public bool IsUnderWay => IsOpen && Record!.Verdict == Verdict.Undecided && !IsParked;
+    public bool IsUnderWay => IsOpen && Summary.Verdict == Verdict.Undecided.Word() && !IsParked && !IsNodeLost;
+
+    // Its node has left the cluster without a planned reboot.
+    private bool IsNodeLost { get; init; }
 
     /// <summary>The run's result or state, in one or two words.</summary>
     public string Word
@@ -23,6 +32,8 @@ public sealed record PastRun(string Node, RunSummary Summary)
         {
             if (IsUnderWay)
                 return PastRollout.UnderWay;
+            if (Token is not null)
+                return IsParked ? "parked" : "unfinished";
             return IsParked ? $"parked, {Summary.Verdict}" : Summary.Verdict;
         }
     }
@@ -55,6 +66,30 @@ public sealed record PastRun(string Node, RunSummary Summary)
     /// <param name="now">Counts as the end of a run that continues.</param>
     public static PastRun Of(Run record, DateTimeOffset now) =>
         new(record.Node, RunSummary.Of(record with { Ended = record.Ended ?? now })) { Record = record };
+
+    /// <summary>The run that the token names, unless it has ended or is a rehearsal.</summary>
+    /// <param name="token">The token.</param>
+    /// <param name="node">The node that it names; null if the cluster does not know it.</param>
+    /// <param name="now">Counts as the end of the run.</param>
+    public static PastRun? Of(Token token, NodeView? node, DateTimeOffset now)
+    {
+        if (!token.HasRunOn(token.Node) || token.Use == TokenUse.Rehearsal)
+            return null;
+        var began = token.Time < now ? token.Time.Value : now;
+        var isLost = token.WasTakenFromNode || (node is not { Online: true } && !token.IsReboot);
+        var state = isLost ? $"{token.Node} has left the cluster in its run" : node?.Published(AttributeNames.State);
+        var summary = new RunSummary
+        {
+            Id = token.Run,
+            Verdict = Verdict.Undecided.Word(),
+            Reason = token.Reason.Length > 0 ? token.Reason : NodeState.SplitRemedy(state ?? "").Why,
+            Began = began,
+            Ended = now,
+            Build = token.Build.Length > 0 ? token.Build : null,
+            Phases = token.State == TokenState.Parked ? [new(Phase.Parked.Word(), TimeSpan.Zero, now - began)] : [],
+        };
+        return new(token.Node, summary) { Token = token, IsNodeLost = isLost };
+    }
 
     /// <summary>The runs that a node published.</summary>
     public static IEnumerable<PastRun> Of(NodeHistory published) =>
@@ -191,8 +226,8 @@ public static class RolloutHistory
 
     /// <summary>
     /// Groups the runs into rollouts, the first one first. A run belongs to the previous rollout if that already has
-    /// the same build; or if it began within a day after that rollout, and its node had no other build there. Otherwise
-    /// it begins a new rollout.
+    /// the same build. Otherwise it must begin within a day after it, its node must have neither another build nor a
+    /// success there, and its kernel no other patch.
     /// </summary>
     public static IReadOnlyList<PastRollout> Group(IEnumerable<PastRun> runs)
     {
@@ -213,41 +248,49 @@ public static class RolloutHistory
     /// </summary>
     public static IReadOnlyList<PastRun> Each(IEnumerable<PastRun> runs)
     {
-        var sorted = runs
-            .GroupBy(run => (run.Node, run.Summary.Id))
-            .Select(copies => copies.MinBy(Completeness)!)
-            .OrderBy(run => run.Summary.Began)
-            .ThenBy(run => run.Node, StringComparer.Ordinal)
-            .ThenBy(run => run.Summary.Id, StringComparer.Ordinal)
-            .ToList();
+        var sorted = Distinct(runs);
         var repeated = sorted
             .GroupBy(run => run.Node, StringComparer.Ordinal)
             .SelectMany(ofNode => ofNode.Zip(ofNode.Skip(1)))
-            .Where(pair => IsRepeated(pair.First.Summary, pair.Second.Summary))
+            .Where(pair => pair.First.Summary.IsRepeatedBy(pair.Second.Summary))
             .Select(pair => pair.First)
             .ToHashSet(ReferenceEqualityComparer.Instance);
         return [.. sorted.Where(run => !repeated.Contains(run))];
     }
 
-    // A run may be known three times: as the record of its end, as the journal, and from the CIB.
-    private static int Completeness(PastRun run)
-    {
-        if (run.Record is null)
-            return 2;
-        return run.IsOpen ? 1 : 0;
-    }
+    /// <summary>The best copy of each run, in the order in which they began.</summary>
+    internal static IReadOnlyList<PastRun> Distinct(IEnumerable<PastRun> runs) =>
+    [
+        .. runs.GroupBy(run => (run.Node, run.Summary.Id))
+            .Select(copies => copies.MinBy(Completeness)! with { FollowsGap = copies.All(copy => copy.FollowsGap) })
+            .OrderBy(run => run.Summary.Began)
+            .ThenBy(run => run.Node, StringComparer.Ordinal)
+            .ThenBy(run => run.Summary.Id, StringComparer.Ordinal),
+    ];
 
-    private static bool IsRepeated(RunSummary run, RunSummary next) =>
-        run.IsPostponed && next.IsPostponed && run.Build == next.Build;
+    // A run may be known four times: as the record of its end, as the journal, as a summary, and from the token.
+    private static int Completeness(PastRun run) => run switch
+    {
+        { Record.Ended: not null } => 0,
+        { Record: not null } => 1,
+        { Token: null } => 2,
+        _ => 3,
+    };
 
     private static bool Belongs(PastRun run, List<PastRun> rollout)
     {
         var build = run.Summary.Build;
         if (build is not null && rollout.Exists(other => other.Summary.Build == build))
             return true;
-        var hasOtherBuild = rollout.Exists(other => other.Node == run.Node && IsOtherBuild(other.Summary.Build, build));
-        return !hasOtherBuild && run.Summary.Began - rollout.Max(other => other.Summary.Ended) <= LongestBreak;
+        if (rollout.Exists(other => IsOtherPatchOfKernel(other.Summary, run.Summary)))
+            return false;
+        var isDone = rollout.Exists(
+            other => other.Node == run.Node && (other.Summary.IsGood || IsOtherBuild(other.Summary.Build, build)));
+        return !isDone && run.Summary.Began - rollout.Max(other => other.Summary.Ended) <= LongestBreak;
     }
+
+    private static bool IsOtherPatchOfKernel(RunSummary run, RunSummary other) =>
+        run.Kernel is not null && run.Kernel == other.Kernel && run.Patch != other.Patch;
 
     // A run that chose no patch matches every build.
     private static bool IsOtherBuild(string? build, string? other) =>

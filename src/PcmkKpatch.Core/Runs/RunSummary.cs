@@ -59,6 +59,12 @@ public sealed record RunSummary
     /// <summary>What was found about a failure: lines of the kernel log, stacks of tasks.</summary>
     public IReadOnlyList<string> Evidence { get; init; } = [];
 
+    /// <summary>
+    /// The lists of <see cref="Drain"/> were published without their ends, or not at all. The first release also
+    /// published no downtimes.
+    /// </summary>
+    public bool MayLackResources { get; private init; }
+
     public TimeSpan Took => Ended - Began;
 
     public bool IsGood => Verdict == Runs.Verdict.Patched.Word() || Verdict == Runs.Verdict.Rebooted.Word();
@@ -67,6 +73,9 @@ public sealed record RunSummary
     public bool IsPostponed => Verdict == Runs.Verdict.Refused.Word()
         || Verdict == Runs.Verdict.DrainFailed.Word()
         || Verdict == Runs.Verdict.AgentStopped.Word();
+
+    /// <summary>The next run was postponed for the same patch. It counts this one, which need not be kept.</summary>
+    public bool IsRepeatedBy(RunSummary next) => IsPostponed && next.IsPostponed && Build == next.Build;
 
     public static RunSummary Of(Run run)
     {
@@ -108,6 +117,10 @@ public sealed record RunSummary
             return null;
         _ = int.TryParse(words.Text("postponed"), NumberStyles.None, CultureInfo.InvariantCulture, out var times);
         var starts = words.Pairs("phases").Select(pair => (pair.First, After: CibText.Seconds(pair.Second)));
+        var drain = DrainRecord.Parse(words);
+        var longest = Math.Max(
+            Math.Max(drain.Moved.Count, drain.Stopped.Count),
+            Math.Max(drain.Downtimes.Count, drain.ReturnDowntimes.Count));
         return new()
         {
             Id = id,
@@ -125,7 +138,8 @@ public sealed record RunSummary
             Phases = PhaseTime.Between(
                 [.. starts.Where(start => start.After is not null).Select(start => (start.First, start.After!.Value))],
                 ended - began),
-            Drain = DrainRecord.Parse(words),
+            Drain = drain,
+            MayLackResources = longest >= MostResources || !text.Any(word => CibText.Field(word, "again") is not null),
             Trial = Trial.Parse(words),
             Evidence = words.List("evidence"),
         };
@@ -220,15 +234,19 @@ public sealed record NodeHistory(string Node, IReadOnlyList<RunSummary> Runs)
     }
 
     /// <summary>Reads such a text; null if it has another form. Skips words that do not form a run.</summary>
-    public static NodeHistory? Parse(string text)
+    public static NodeHistory? Parse(string text) => NodeOf(text) is { } node
+        ? new(node, [.. SplitRuns(text).Select(RunSummary.Parse).OfType<RunSummary>()])
+        : null;
+
+    /// <summary>The node of such a text; null if it has another form.</summary>
+    public static string? NodeOf(string text) => text.StartsWith(Form, StringComparison.Ordinal)
+        && CibText.Field(text[Form.Length..].Split(' ', 2)[0], "node") is { Length: > 0 } node ? node : null;
+
+    /// <summary>The words of each run in such a text, the newest run first.</summary>
+    internal static List<List<string>> SplitRuns(string text)
     {
-        if (!text.StartsWith(Form, StringComparison.Ordinal))
-            return null;
-        var words = text[Form.Length..].Split(' ');
-        if (CibText.Field(words[0], "node") is not { Length: > 0 } node)
-            return null;
         var runs = new List<List<string>>();
-        foreach (var word in words.Skip(1))
+        foreach (var word in text.Split(' '))
         {
             if (word.StartsWith("run=", StringComparison.Ordinal))
                 runs.Add([]);
@@ -236,6 +254,9 @@ public sealed record NodeHistory(string Node, IReadOnlyList<RunSummary> Runs)
                 runs[^1].Add(word);
         }
 
-        return new(node, [.. runs.Select(RunSummary.Parse).OfType<RunSummary>()]);
+        return runs;
     }
+
+    /// <summary>The node may have older runs than those in the text: it has its most runs, or little room.</summary>
+    internal static bool MayLackRuns(string text, int runs) => runs >= MostRuns || text.Length > LongestText / 2;
 }

@@ -115,6 +115,53 @@ public sealed class RolloutHistoryTests
             Is.EqualTo("n1@0.5 n1@1 n2@2 | n2@40"));
 
     [Test]
+    public void the_next_patch_of_a_kernel_starts_a_new_rollout_even_on_a_node_that_has_missed_the_last_one()
+    {
+        Run[] runs = [Record("a", 1), Record("b", 2, build: "b2", node: "n2"), Record("c", 3, build: "b2")];
+
+        Assert.That(Grouped([.. runs.Select(run => PastRun.Of(run, s_day))]), Is.EqualTo("a | b c"));
+    }
+
+    [Test]
+    public void a_reboot_without_a_patch_after_a_success_starts_a_new_rollout() =>
+        Assert.That(
+            Grouped(
+                Ended("n1", "b1", 1),
+                Ended("n2", "b1", 2),
+                Ended("n1", null, 3, "rebooted"),
+                Ended("n2", null, 4, "rebooted"),
+                Ended("n1", "b2", 5)),
+            Is.EqualTo("n1@1 n2@2 | n1@3 n2@4 | n1@5"));
+
+    [TestCase(TokenUse.Run, true, "under way")]
+    [TestCase(TokenUse.Run, false, "unfinished")]
+    [TestCase(TokenUse.Reboot, false, "under way")]
+    [TestCase(TokenUse.Rehearsal, true, null)]
+    public void the_token_stands_for_a_run_that_has_not_ended(TokenUse use, bool isOnline, string? word)
+    {
+        var token = Token.Held("n1", "a", "boot", s_day, use);
+
+        Assert.That(PastRun.Of(token, Views.Node("n1") with { Online = isOnline }, s_day)?.Word, Is.EqualTo(word));
+    }
+
+    [Test]
+    public void a_halted_token_only_stands_for_a_run_if_you_took_it_from_its_node()
+    {
+        var released = Token.Released(Token.Held("n1", "a", "boot", s_day), "anna", "it is off", s_day);
+
+        Assert.That(new PastRollout([PastRun.Of(released, null, s_day)!]).Outcome, Is.EqualTo("failed"));
+        Assert.That(PastRun.Of(Token.Halted("n1", "a", "boot", s_day, "why"), null, s_day), Is.Null);
+    }
+
+    [Test]
+    public void an_old_token_does_not_hide_the_end_of_its_run()
+    {
+        var ofToken = PastRun.Of(Token.Held("n1", "a", "boot", s_day), Views.Node("n1"), s_day)!;
+
+        Assert.That(RolloutHistory.Each([ofToken, Ended("n1", "b1", 1, id: "a")]).Single().Word, Is.EqualTo("patched"));
+    }
+
+    [Test]
     public void runs_with_the_same_start_have_a_fixed_order() =>
         Assert.That(
             Grouped(Ended("n2", "b1", 1), Ended("n1", "b1", 1)),
