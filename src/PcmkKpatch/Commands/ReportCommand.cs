@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Commands;
 
 /// <summary>pcmk-kpatch report: what past rollouts did, from any node. Changes nothing.</summary>
-internal sealed class ReportCommand(IHost host)
+internal sealed class ReportCommand(IHost host, IKernel kernel)
 {
     public static Subcommand Define(Services services)
     {
@@ -14,7 +14,7 @@ internal sealed class ReportCommand(IHost host)
             CommandGroup.Look, "report", "what past rollouts did on each node", [since, json, html, run],
             parsed =>
             {
-                var command = new ReportCommand(services.Host);
+                var command = new ReportCommand(services.Host, services.Kernel);
                 var report = command.Read(parsed.GetValue(run), parsed.GetValue(since));
                 if (report is null)
                     return Exit.NotDone;
@@ -46,7 +46,7 @@ internal sealed class ReportCommand(IHost host)
             return null;
         }
 
-        var known = KnownRuns.Read(host, now);
+        var known = KnownRuns.Read(host, ReadNewestPatch, now);
         var builder = new ReportBuilder(known, PatchChangelog.ReadCves, now);
         var (report, missing) = (run, since) switch
         {
@@ -60,5 +60,11 @@ internal sealed class ReportCommand(IHost host)
             Terminal.Warn(note);
         Terminal.Warn(missing);
         return null;
+    }
+
+    private PatchModule? ReadNewestPatch()
+    {
+        var policy = host.ReadPolicy() ?? Parameters.Defaults;
+        return kernel.Choose(policy.Patch, kernel.Read().Release) is PatchChoice.Found(var module) ? module : null;
     }
 }

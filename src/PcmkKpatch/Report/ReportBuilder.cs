@@ -9,14 +9,34 @@ namespace PcmkKpatch.Report;
 internal sealed class ReportBuilder(
     KnownRuns known, Func<RolledPatch, string?, FixedCves?> changelog, DateTimeOffset now)
 {
-    /// <summary>The last rollout; null if there is none.</summary>
-    public RolloutReport? Last() => Report("the last rollout", RolloutHistory.Group(known.Runs).TakeLast(1), []);
+    private const int MostInOverview = 50;
+    private readonly IReadOnlyList<PastRollout> _all = RolloutHistory.Group(known.Runs);
+    private readonly MissingRuns _missing = new(known.Runs, known.Silent);
+
+    // The clock of a node may be behind, so the rollout with an open run need not be the last one.
+    private PastRollout? Current =>
+        _all.LastOrDefault(rollout => rollout.Runs.Any(run => run.IsOpen)) ?? (_all is [.., var last] ? last : null);
+
+    /// <summary>The rollout that has not ended, or the last one; null if there is none.</summary>
+    public RolloutReport? Last()
+    {
+        if (Current is not { } current)
+            return null;
+        var listed = _all.TakeLast(MostInOverview).ToList();
+        var gaps = FindGaps(listed.Count < _all.Count ? listed[0].Began : DateTimeOffset.MinValue);
+        var overview = new Overview([.. listed.Select(Outline)], gaps);
+        return Report("the last rollout", [Rollout(current)], []) with { Overview = overview };
+    }
 
     /// <summary>All rollouts that ended since then; null if there is none.</summary>
     public RolloutReport? Since(DateTimeOffset since)
     {
-        var rollouts = RolloutHistory.Group(known.Runs).Where(rollout => rollout.Ended >= since);
-        return Report($"all rollouts since {TimeText.Utc(since)}", rollouts, []);
+        var rollouts = _all.Where(rollout => rollout.Ended >= since).Select(Rollout).ToList();
+        if (rollouts.Count == 0)
+            return null;
+        var gaps = FindGaps(since);
+        var report = Report($"all rollouts since {TimeText.Utc(since)}", rollouts, []);
+        return report with { Gaps = gaps, Overview = new(rollouts, gaps) };
     }
 
     /// <summary>One run; null if it is unknown.</summary>
@@ -27,25 +47,14 @@ internal sealed class ReportBuilder(
             return null;
         var notes = runs.Where(run => run.Record is null)
             .Select(run => $"this is a summary; for the whole record, run on {run.Node}: pcmk-kpatch report {id}");
-        var report = Report($"the run {id}", [new PastRollout(runs)], notes)!;
-        var rollout = report.Rollouts[0] with
-        {
-            Nodes = [.. report.Rollouts[0].Nodes.Where(node => node.Word is not null)],
-        };
-        return report with { Rollouts = [rollout] };
+        var rollout = new PastRollout(runs);
+        var alone = Outline(rollout, [.. runs.Select(MissingRuns.FindIn).OfType<UnknownPart>()]);
+        return Report($"the run {id}", [WithCves(rollout, alone)], notes);
     }
 
-    private RolloutReport? Report(string asked, IEnumerable<PastRollout> selected, IEnumerable<string> notes)
+    private RolloutReport Report(string asked, IReadOnlyList<ReportedRollout> rollouts, IEnumerable<string> notes)
     {
-        var rollouts = selected.ToList();
-        if (rollouts.Count == 0)
-            return null;
-        var newest = RolloutHistory.Group(known.Runs)[^1];
         var reboots = RebootStatus.Of(known.Nodes ?? []);
-        List<string> allNotes = [.. notes, .. known.Notes, .. RebootStatus.Describe(reboots)];
-        var hasSummaries = rollouts.Exists(rollout => rollout.Runs.Any(run => run.Record is null));
-        if (known.Nodes is not null && hasSummaries)
-            allNotes.Add($"other nodes publish only summaries of their last {NodeHistory.MostRuns} runs");
         return new()
         {
             Asked = asked,
@@ -53,30 +62,72 @@ internal sealed class ReportBuilder(
             LocalNode = known.LocalNode,
             Version = ThisProgram.Version,
             ClusterAsked = known.Nodes is not null,
-            Notes = allNotes,
+            Notes = [.. notes, .. known.Notes, .. RebootStatus.Describe(reboots)],
+            Nodes = [.. (known.Nodes ?? []).Where(node => node.GuestOf is null).Select(Now)],
             Reboots = reboots,
-            Rollouts = [.. rollouts.Select(rollout => Rollout(rollout, rollout.Runs.SequenceEqual(newest.Runs)))],
+            Rollouts = rollouts,
+            Overview = new(rollouts, []),
         };
     }
 
-    private ReportedRollout Rollout(PastRollout rollout, bool isNewest)
+    private NodeNow Now(NodeView node) => new(
+        node.Name,
+        node.Online,
+        node.Published(AttributeNames.Kernel),
+        node.Published(AttributeNames.Patch),
+        IsUpToDate: known.NodesWithAgent.Contains(node.Name) || NodeState.Parse(node.State).RunPhase is not null);
+
+    // If this node was away, it has a gap for each of the others. They are shown as one.
+    private List<ReportedGap> FindGaps(DateTimeOffset since)
     {
-        var nodes = rollout.LastOfEach.Select(last => Node(rollout, last));
+        var gaps = new List<ReportedGap>();
+        var asked = _missing.Gaps.Where(gap => gap.Next.Summary.Began > since);
+        foreach (var next in asked.Select(ReportedGap.Of).OrderBy(gap => gap.From))
+        {
+            if (gaps is [.., var last] && !(next.From >= last.Until))
+                gaps[^1] = last.With(next);
+            else
+                gaps.Add(next);
+        }
+
+        return gaps;
+    }
+
+    private ReportedRollout Rollout(PastRollout rollout) => WithCves(rollout, Outline(rollout));
+
+    // Reading the CVEs starts a tool for each patch, so this is without them.
+    private ReportedRollout Outline(PastRollout rollout)
+    {
+        var reported = Outline(rollout, _missing.Find(rollout));
+        return reported with { Nodes = [.. reported.Nodes, .. FindNodesWithoutRun(rollout, reported.Unknown)] };
+    }
+
+    private ReportedRollout Outline(PastRollout rollout, IReadOnlyList<UnknownPart> unknown)
+    {
+        // Summaries have whole seconds. So this way, all nodes report the same times.
+        var (began, ended) = (ToWholeSeconds(rollout.Began), ToWholeSeconds(rollout.Ended));
+        var unseen = unknown.Select(part => part.Node).Except(rollout.Runs.Select(run => run.Node)).ToList();
         return new()
         {
             Outcome = rollout.Outcome,
-            Summary = rollout.Summary,
-            Began = rollout.Began.UtcDateTime,
-            Ended = rollout.Ended.UtcDateTime,
-            Seconds = rollout.Took.TotalSeconds,
+            Summary = rollout.Summary + (unseen.Count > 0 ? $"; unknown on {string.Join(", ", unseen)}" : ""),
+            Unknown = unknown,
+            Began = began,
+            Ended = ended,
+            Seconds = (ended - began).TotalSeconds,
             Interruptions = CountInterruptions(rollout),
             StartedBy = rollout.StartedBy,
-            Patches = [.. rollout.Patches.Select(patch => Patch(rollout, patch))],
-            // A node's current state says something about the newest rollout only.
-            Nodes = [.. nodes, .. isNewest ? NodesWithoutRun(rollout) : []],
+            Patches = rollout.Patches,
+            Nodes = [.. rollout.LastOfEach.Select(last => Node(rollout, last))],
             Runs = [.. rollout.Runs.Select(ReportedRun.Of)],
         };
     }
+
+    private static DateTime ToWholeSeconds(DateTimeOffset moment) =>
+        DateTimeOffset.FromUnixTimeSeconds(moment.ToUnixTimeSeconds()).UtcDateTime;
+
+    private ReportedRollout WithCves(PastRollout rollout, ReportedRollout reported) =>
+        reported with { Patches = [.. reported.Patches.Select(patch => Patch(rollout, patch))] };
 
     private IReadOnlyList<ServiceDowntime> CountInterruptions(PastRollout rollout) =>
     [
@@ -122,112 +173,23 @@ internal sealed class ReportBuilder(
             Now: null);
     }
 
-    private IEnumerable<ReportedNode> NodesWithoutRun(PastRollout rollout) => (known.Nodes ?? [])
-        .Where(node => !rollout.Runs.Any(run => run.Node == node.Name))
-        .Select(node => new ReportedNode(node.Name, Word: null, Seconds: 0, AwaySeconds: null, StateOf(node)));
+    // A node's current state says something about the current rollout only.
+    private IEnumerable<ReportedNode> FindNodesWithoutRun(PastRollout rollout, IEnumerable<UnknownPart> unknown)
+    {
+        var isCurrent = ReferenceEquals(rollout, Current);
+        var nodes = (known.Nodes ?? []).Where(node => isCurrent || node.IsMember).ToList();
+        return
+            from name in nodes.Select(node => node.Name).Union(unknown.Select(part => part.Node))
+            where !rollout.Runs.Any(run => run.Node == name)
+            let node = isCurrent ? nodes.Find(node => node.Name == name) : null
+            let state = node is null ? null : StateOf(node)
+            select new ReportedNode(name, Word: null, Seconds: 0, AwaySeconds: null, Now: state);
+    }
 
-    private string StateOf(NodeView node)
+    private static string StateOf(NodeView node)
     {
         if (node.WhyNotPatched is { } why)
             return $"not patched: {why}";
-        if (node.Online)
-            return NodeState.ToShow(node) ?? "state unknown";
-        return known.NodeInRun == node.Name ? "offline, in its run" : "offline";
+        return node.Online ? NodeState.ToShow(node) ?? "state unknown" : "offline";
     }
-}
-
-/// <summary>
-/// The runs that this node knows: its own records, and the summaries that every node published in the CIB. If something
-/// cannot be read, a note says so, and the rest is reported.
-/// </summary>
-internal sealed record KnownRuns
-{
-    private const int LongestQuote = 60;
-
-    /// <summary>The runs. The same run may be there twice.</summary>
-    public required IReadOnlyList<PastRun> Runs { get; init; }
-
-    /// <summary>The cluster's nodes; null if the cluster does not answer.</summary>
-    public IReadOnlyList<NodeView>? Nodes { get; init; }
-
-    /// <summary>See <see cref="ServiceMap.NameOf"/>. Resources that were deleted since are missing.</summary>
-    public IReadOnlyDictionary<string, string?> Services { get; init; } = new Dictionary<string, string?>();
-
-    /// <summary>This node's name; null if it is unknown.</summary>
-    public string? LocalNode { get; init; }
-
-    /// <summary>The node whose run has not ended; null if there is none, or if the cluster does not answer.</summary>
-    public string? NodeInRun { get; init; }
-
-    /// <summary>What else you should know.</summary>
-    public required IReadOnlyList<string> Notes { get; init; }
-
-    public static KnownRuns Read(IHost host, DateTimeOffset now)
-    {
-        var notes = new List<string>();
-        var records = HistoryFolder.OfThisNode.Runs().Concat(ReadCurrentRun(notes));
-        var own = records.Select(record => PastRun.Of(record, now)).ToList();
-        notes.AddRange(HistoryFolder.OfThisNode.Unreadable()
-            .Select(path => $"left out, because it is damaged or from a newer version: {path}"));
-        try
-        {
-            var ours = CibAdmin.QueryOurs();
-            var histories = ours.Histories.Select(NodeHistory.Parse).OfType<NodeHistory>();
-            var unreadable = ours.Histories.Where(text => NodeHistory.Parse(text) is null);
-            notes.AddRange(unreadable.Select(text => "left out, because a newer version published it: "
-                + PlainText.Clean(text, LongestQuote)));
-            var cluster = CrmMon.Ask();
-            notes.AddRange(ours.Quarantines.Select(DescribeQuarantine));
-            var token = ours.Token;
-            if (token is { State: TokenState.Held or TokenState.Parked or TokenState.Halted })
-                notes.Add(Describe(token));
-            return new()
-            {
-                Runs = [.. own, .. histories.SelectMany(PastRun.Of)],
-                Nodes = cluster.Nodes,
-                Services = cluster.Resources.DistinctBy(resource => resource.Id)
-                    .ToDictionary(resource => resource.Id, resource => ServiceMap.NameOf(resource, isPromoted: true)),
-                LocalNode = FactReader.Try(() => host.Node).OrNull() ?? own.LastOrDefault()?.Node,
-                NodeInRun = token is { State: TokenState.Held or TokenState.Parked } ? token.Node : null,
-                Notes = notes,
-            };
-        }
-        catch (ToolFailedException e)
-        {
-            notes.Add($"the cluster does not answer, so this has only this node's own runs: {e.Message}");
-            return new() { Runs = own, LocalNode = own.LastOrDefault()?.Node, Notes = notes };
-        }
-    }
-
-    // A run that still waits for its turn is not reported.
-    private static IEnumerable<Run> ReadCurrentRun(List<string> notes)
-    {
-        try
-        {
-            var entry = JournalFile.OfThisNode.Read();
-            if (entry.Damaged is { } damaged)
-                notes.Add($"the current run of this node is left out: {damaged}");
-            return entry.Run is { Rehearsal: null, Phase: not Phase.Acquire } run ? [run] : [];
-        }
-        catch (ToolFailedException e)
-        {
-            notes.Add($"it is unknown whether this node has a current run: {e.Message}");
-            return [];
-        }
-    }
-
-    // The run itself may have succeeded before the crash.
-    private static string DescribeQuarantine(Quarantine one)
-    {
-        var crash = Catalogue.PatchQuarantinedElsewhere.With(one.Node, one.Patch).Why;
-        return $"{crash}, so no node loads it again. See: pcmk-kpatch status";
-    }
-
-    private static string Describe(Token token) => token.State switch
-    {
-        TokenState.Held => $"{token.Node} has had the token since {token.Since} (run {token.Run})",
-        TokenState.Parked =>
-            $"{token.Node} has been parked since {token.Since} and waits for you: {token.Reason} (run {token.Run})",
-        _ => $"the rollout has been halted since {token.Since}: {token.Node}: {token.Reason}. See: pcmk-kpatch status",
-    };
 }

@@ -16,11 +16,14 @@ internal sealed record RolloutReport
     /// <summary>The version of pcmk-kpatch.</summary>
     public required string Version { get; init; }
 
-    /// <summary>False if the cluster did not answer. Then the report has only the runs of this node.</summary>
+    /// <summary>False if the cluster did not answer. Then newer runs of other nodes are missing.</summary>
     public required bool ClusterAsked { get; init; }
 
     /// <summary>What else you should know, one sentence each.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
+
+    /// <summary>The nodes as they are now. Empty if the cluster did not answer.</summary>
+    public required IReadOnlyList<NodeNow> Nodes { get; init; }
 
     /// <summary>
     /// Whether the reboot of each node into a newer kernel can wait. Empty if the cluster did not answer.
@@ -29,6 +32,46 @@ internal sealed record RolloutReport
 
     /// <summary>The rollouts, the oldest first.</summary>
     public required IReadOnlyList<ReportedRollout> Rollouts { get; init; }
+
+    /// <summary>The parts of the time that was asked for in which whole rollouts may be missing.</summary>
+    public IReadOnlyList<ReportedGap> Gaps { get; init; } = [];
+
+    /// <summary>What the page lists. Beside the last rollout, it also has the earlier ones.</summary>
+    internal Overview Overview { get; init; } = new([], []);
+}
+
+/// <summary>The rollouts and the gaps between them, each the oldest first.</summary>
+internal sealed record Overview(IReadOnlyList<ReportedRollout> Rollouts, IReadOnlyList<ReportedGap> Gaps);
+
+/// <param name="Name">The node.</param>
+/// <param name="Online">Whether it is online.</param>
+/// <param name="Kernel">Its kernel; null if it is offline, or has not published it.</param>
+/// <param name="Patch">The same for its live patches in force, or "none".</param>
+/// <param name="IsUpToDate">False if nothing updates both, because the agent is stopped there.</param>
+internal sealed record NodeNow(string Name, bool Online, string? Kernel, string? Patch, bool IsUpToDate);
+
+/// <summary>A time for which this node has not seen all that those nodes published.</summary>
+/// <param name="Nodes">The nodes.</param>
+/// <param name="From">The end of the last known run before it; null if there is none.</param>
+/// <param name="Until">The start of the next known run.</param>
+internal sealed record ReportedGap(IReadOnlyList<string> Nodes, DateTime? From, DateTime Until)
+{
+    public static ReportedGap Of(HistoryGap gap) =>
+        new([gap.Node], gap.Last?.Summary.Ended.UtcDateTime, gap.Next.Summary.Began.UtcDateTime);
+
+    /// <summary>Both as one. The other one does not begin before this one.</summary>
+    public ReportedGap With(ReportedGap other) => this with
+    {
+        Nodes = [.. Nodes.Union(other.Nodes).Order(StringComparer.Ordinal)],
+        Until = other.Until > Until ? other.Until : Until,
+    };
+
+    public override string ToString()
+    {
+        var time = From is { } from ? $"between {TimeText.Utc(from)} and" : "before";
+        return $"runs of {string.Join(", ", Nodes)} may be missing {time} {TimeText.Utc(Until)}, and whole rollouts "
+            + "with them. Each node has its own runs: run pcmk-kpatch report there";
+    }
 }
 
 internal sealed record ReportedRollout
@@ -38,6 +81,12 @@ internal sealed record ReportedRollout
 
     /// <summary>Which patch, and the outcome on each node.</summary>
     public required string Summary { get; init; }
+
+    /// <summary>If false, the outcome is that of the known runs, and times and counts may be too low.</summary>
+    public bool IsComplete => Unknown.Count == 0;
+
+    /// <summary>What this node cannot know about it.</summary>
+    public required IReadOnlyList<UnknownPart> Unknown { get; init; }
 
     public required DateTime Began { get; init; }
 
@@ -73,10 +122,10 @@ internal sealed record ServiceDowntime(string Service, int Times, double Seconds
 }
 
 /// <param name="Name">The node.</param>
-/// <param name="Word">The outcome of its last run in the rollout; null if it had none.</param>
+/// <param name="Word">The outcome of its last run in the rollout; null if none is known.</param>
 /// <param name="Seconds">How long all its runs took.</param>
 /// <param name="AwaySeconds">How long it was in standby in all of them; null if that is unknown.</param>
-/// <param name="Now">The state of the node now, if no run of it has ended; otherwise null.</param>
+/// <param name="Now">The state of the node now, if it has no run in the last rollout; otherwise null.</param>
 internal sealed record ReportedNode(string Name, string? Word, double Seconds, double? AwaySeconds, string? Now);
 
 /// <param name="Node">The patched node.</param>
@@ -204,136 +253,4 @@ internal sealed record ReportedRun
 
     private static Dictionary<string, double> ToSeconds(IEnumerable<Downtime> downtimes) =>
         downtimes.ToDictionary(down => down.Resource, down => down.Time.TotalSeconds);
-}
-
-/// <summary>A report as text for a terminal. Sentences are wrapped at 80 columns.</summary>
-internal static class ReportText
-{
-    private const int Indent = 10;
-
-    public static string Of(RolloutReport report)
-    {
-        var text = new StringWriter();
-        void Line(string head, string? value) => TerminalText.WriteWrapped(text, head, value, Indent);
-        var by = report.LocalNode is { } node ? $", as {node} knows it" : "";
-        Line("Report", $"{report.Asked}{by}; times are in UTC, by each node's own clock");
-        foreach (var note in report.Notes)
-            Line("Note", note);
-        foreach (var rollout in report.Rollouts)
-        {
-            text.Write("\n");
-            WriteRollout(Line, rollout);
-            foreach (var run in rollout.Runs)
-            {
-                text.Write("\n");
-                WriteRun(text, Line, run);
-            }
-        }
-
-        return text.ToString();
-    }
-
-    private static void WriteRollout(Action<string, string?> line, ReportedRollout rollout)
-    {
-        line("Rollout", rollout.Summary);
-        line("Began", TimeText.Utc(rollout.Began));
-        line("Took", ReportWords.Time(rollout.Seconds));
-        line("Down", ReportWords.Interruptions(rollout));
-        line("Tried", ReportWords.Trials(rollout));
-        line("By", List(rollout.StartedBy));
-        foreach (var patch in rollout.Patches)
-        {
-            line("Patch", ReportWords.Patch(patch));
-            line("  Before", List(patch.From) ?? ReportWords.NoPatchBefore);
-            line("  Fixes", ReportWords.Cves(patch));
-        }
-
-        foreach (var node in rollout.Nodes.Where(node => node.Word is null))
-            line("No result", $"of {node.Name}: {node.Now}");
-    }
-
-    private static void WriteRun(StringWriter text, Action<string, string?> line, ReportedRun run)
-    {
-        string Returned(string resource) => ReportWords.Returned(run, resource);
-        TerminalText.WriteWrapped(text, "", $"{run.Node}: {ReportWords.Run(run)} (run {run.Id})", 0);
-        line("  Why", run.Why.Length > 0 ? run.Why : null);
-        line("  Delay", ReportWords.Postponed(run));
-        line("  By", run.StartedBy);
-        line("  Waited", run.WaitedSeconds is { } waited ? $"{ReportWords.Time(waited)} for its turn" : null);
-        line("  Began", $"{TimeText.Utc(run.Began)}, ended {TimeText.Utc(run.Ended)}");
-        line("  Phases", List(run.Phases.Select(phase => $"{phase.Name} {ReportWords.Time(phase.Seconds)}")));
-        line("  Moved", List(run.Moved.Select(move => ReportWords.Moved(run, move))));
-        line("  Stopped", List(run.Stopped));
-        if (run.Moved.Count + run.Stopped.Count > 0)
-            line("  Back", List(run.Back.Select(Returned)) ?? "nothing: what had moved did not return");
-        line("  Others", List(run.ReturnDownSeconds.Keys.Except(run.Back).Select(Returned)));
-        foreach (var found in run.Evidence.SelectMany(found => found.Split('\n')).Where(found => found.Length > 0))
-            text.Write($"{"  Found",-Indent}{PlainText.Clean(found, Terminal.LongestLine)}\n");
-    }
-
-    // Returns null for an empty list, so that its line is left out.
-    private static string? List(IEnumerable<string> items) =>
-        string.Join(", ", items) is { Length: > 0 } list ? list : null;
-}
-
-/// <summary>Phrases that the terminal and the page have in common.</summary>
-internal static class ReportWords
-{
-    public const string NoPatchBefore = "no live patch was active, as far as that was recorded";
-
-    /// <summary>The patch, its kernel and where it came from.</summary>
-    public static string Patch(RolledPatch patch)
-    {
-        var kernel = patch.Kernel is null ? "" : $" for kernel {patch.Kernel}";
-        var build = patch.Build is null ? "" : $", build {patch.Build}";
-        var package = patch.Package is null ? "" : $", of {patch.Package}";
-        return $"{patch.Name}{kernel}{build}{package}; on {string.Join(", ", patch.Nodes)}";
-    }
-
-    /// <summary>The security flaws that the patch fixes; null if they are unknown.</summary>
-    public static string? Cves(RolledPatch patch)
-    {
-        if (patch.Cves is null)
-            return null;
-        var since = patch.CvesAfter is null ? "" : $" since {patch.CvesAfter}, which was active before";
-        return patch.Cves.Count == 0
-            ? $"its package's changelog names no CVE{since}"
-            : $"{string.Join(", ", patch.Cves)}: all that its package's changelog names{since}";
-    }
-
-    /// <summary>The interruptions of all services, in the words of a plan; null if none is known.</summary>
-    public static string? Interruptions(ReportedRollout rollout)
-    {
-        var services = rollout.Interruptions;
-        var count = PlanText.Count(services.Sum(service => service.Times));
-        return services.Count == 0 ? null : $"{count}: {string.Join(", ", services)}";
-    }
-
-    /// <summary>With which services the patch was tried under load; null if no trial is known.</summary>
-    public static string? Trials(ReportedRollout rollout) =>
-        rollout.Trials.Count == 0 ? null : string.Join("; ", rollout.Trials);
-
-    /// <summary>Where a resource went, and how long it was down if that is known.</summary>
-    public static string Moved(ReportedRun run, ResourcePlacement move) =>
-        $"{move.Resource} to {move.Node}{Down(run.DownSeconds, move.Resource)}";
-
-    /// <summary>A resource that is back or moved again, and how long it was down for that if it is known.</summary>
-    public static string Returned(ReportedRun run, string resource) =>
-        $"{resource}{Down(run.ReturnDownSeconds, resource)}";
-
-    /// <summary>How a run ended, how long it took, and how long its node was in standby.</summary>
-    public static string Run(ReportedRun run)
-    {
-        var away = run.AwaySeconds is { } seconds ? $", away for {Time(seconds)}" : "";
-        return $"{run.Word}; took {Time(run.Seconds)}{away}";
-    }
-
-    /// <summary>How often runs were postponed in a row; null if this was not, or is the first one.</summary>
-    public static string? Postponed(ReportedRun run) =>
-        run.TimesPostponed > 1 ? $"postponed {run.TimesPostponed} times in a row" : null;
-
-    public static string Time(double seconds) => TimeText.Duration(TimeSpan.FromSeconds(seconds));
-
-    private static string Down(IReadOnlyDictionary<string, double> downtimes, string resource) =>
-        downtimes.TryGetValue(resource, out var seconds) ? $" (down for {Time(seconds)})" : "";
 }

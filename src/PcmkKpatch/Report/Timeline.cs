@@ -106,7 +106,7 @@ internal sealed class Timeline(ReportedRollout rollout, string id)
             PastRollout.Failed => "✕ ",
             _ => "",
         };
-        var words = mark + (node.Word ?? "no result");
+        var words = mark + ReportWords.Result(rollout, node);
         var css = outcome is null ? "none" : Css(outcome);
         var bars = runs.SelectMany(Bars).ToList();
         var letters = bars.Where(bar => bar.Width > LeastWidthForLetter)

@@ -9,7 +9,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// </summary>
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
-internal sealed class ReportTests : IDisposable
+internal sealed partial class ReportTests : IDisposable
 {
     private readonly Sandbox _box = new("three-nodes");
     private readonly CibFile _cib;
@@ -55,7 +55,6 @@ internal sealed class ReportTests : IDisposable
                     "Moved vip to n3 (down for 3.0 s), web to n3 Stopped pinned Back vip (down for 2.0 s), pinned "
                         + "Others mail (down for 1.0 s) Found 1234 n2: Found [<0>] do_wait+0x5a/0x1b0 ",
                     "Note n1, n2, n3: it is not known whether the reboot can wait: ",
-                    "Note other nodes publish only summaries of their last 3 runs",
                 ])
             Assert.That(words, Does.Contain(part));
         Assert.That(
@@ -111,14 +110,14 @@ internal sealed class ReportTests : IDisposable
     }
 
     [Test]
-    public void the_report_shows_only_local_runs_if_the_cluster_is_down()
+    public void the_report_shows_only_what_is_on_this_node_if_the_cluster_is_down()
     {
         Rolled();
         var answer = ReportWithoutCluster();
         Assert.That((answer.ExitCode, answer.Errors), Is.EqualTo((0, "")), answer.ToString());
         Assert.That(
             Words(answer.Output),
-            Does.Contain("Note the cluster does not answer, so this has only this node's own runs: cibadmin: ")
+            Does.Contain("Note the cluster does not answer, so newer runs of other nodes are missing")
                 .And.Contain("n1: patched")
                 .And.Not.Contain("n2: stalled"));
     }
@@ -189,7 +188,7 @@ internal sealed class ReportTests : IDisposable
         Assert.That(
             Words(Report().Output),
             Does.Contain("Note n1 crashed while kpatch_3 was on probation, so no node loads it again. ")
-                .And.Contain("No result of n3: offline, in its run"));
+                .And.Contain("stalled on n2; unfinished on n3").And.Contain("n3 has left the cluster in its run"));
     }
 
     [Test]
@@ -202,7 +201,8 @@ internal sealed class ReportTests : IDisposable
         Assert.That(
             words,
             Does.Contain("newer version: /var/lib/pcmk-kpatch/history/20990101T000000Z-torn.json")
-                .And.Contain("published it: history v2 node=n3 all=new"));
+                .And.Contain("published it: history v2 node=n3 all=new")
+                .And.Contain("Unknown whether n3 had a run, because it has a newer pcmk-kpatch"));
     }
 
     [Test]

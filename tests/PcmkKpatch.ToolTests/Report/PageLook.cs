@@ -84,7 +84,8 @@ internal static class PageLook
           ids.forEach((id, i) => { if (ids.indexOf(id) !== i) problems.push('twice: the id ' + id); });
           for (const e of document.querySelectorAll('[aria-labelledby]')) for (const id of e.getAttribute('aria-labelledby').split(' ')) if (!document.getElementById(id)) problems.push('named by nothing: ' + id);
           for (const e of document.querySelectorAll('[fill^="url(#"]')) if (!document.getElementById(e.getAttribute('fill').slice(5, -1))) problems.push('filled with nothing: ' + e.getAttribute('fill'));
-          if (document.querySelector('script, iframe, object, embed, link, img, form, [onload], [onerror], [onclick], [href], [src]')) problems.push('something that is no text');
+          if (document.querySelector('script, iframe, object, embed, link, img, form, [onload], [onerror], [onclick], [href]:not(a[href^="#"]), [src]')) problems.push('something that is no text');
+          for (const a of document.querySelectorAll('a[href^="#"]')) if (!document.getElementById(a.hash.slice(1))) problems.push('a link to nothing: ' + a.hash);
           return problems;
         })()
         """;

@@ -33,12 +33,7 @@ internal sealed class PageTests
         new TestCaseData(Reports.Of(5, 20, pause: TimeSpan.FromDays(1.5))).SetName("Twenty runs over a month"),
         new TestCaseData(Reports.Of(Reports.Hostile.Length - 1, 20, i => Reports.Hostile[i]))
             .SetName("Names that only an attacker would choose"),
-        new TestCaseData(
-            Reports.Of(3, 4) with
-            {
-                Rollouts = [.. Reports.Of(1, 1).Rollouts, .. Reports.Of(2, 5).Rollouts, .. Reports.Of(3, 3).Rollouts],
-            })
-            .SetName("Three rollouts"),
+        new TestCaseData(Reports.OfMonths().Since(Reports.Begin)).SetName("Several rollouts, a gap and a parked node"),
     ];
 
     [TestCaseSource(nameof(Cases))]
@@ -101,6 +96,8 @@ internal sealed class PageTests
     [TestCase("<th scope=\"col\">Node</th>", "<th>Node</th>", "a head without a scope")]
     [TestCase("<h3>Runs</h3>", "<h6>Runs</h6>", "a heading of level 6")]
     [TestCase("role=\"img\"", "role=\"presentation\"", "no picture for a screen reader")]
+    [TestCase("href=\"#h-1\"", "href=\"#lost\"", "a link to nothing")]
+    [TestCase("href=\"#h-1\"", "href=\"http://127.0.0.1:9/\"", "something that is no text")]
     [TestCase("id=\"p-load\"", "id=\"p-lost\"", "filled with nothing")]
     public void a_planted_fault_is_found(
         string old, string with, string problem, string? also = null, string? alsoWith = null)

@@ -40,6 +40,47 @@ internal static class Reports
         return new ReportBuilder(known, (_, _) => cves, at).Last()!;
     }
 
+    /// <summary>
+    /// Five monthly rollouts as node1 knows them. Of the second one it has only seen its own run. In the last one,
+    /// node2 is parked.
+    /// </summary>
+    public static ReportBuilder OfMonths()
+    {
+        var now = Begin.AddDays(120).AddMinutes(9);
+        var token = Token.Parked("node2", "parked", "boot", now.AddMinutes(-5), "the kernel warns", build: "ab04");
+        PastRun Patched(int month, int node)
+        {
+            var at = Begin.AddDays(30 * month).AddSeconds(100 * (node - 1));
+            var run = Run($"node{node}", at, Verdict.Patched, $"{month}-{node}", $"node{(node % 3) + 1}");
+            var patch = run.Patch! with { Name = $"kpatch_5_14_0_362_8_1_1_{month + 1}", BuildId = $"ab0{month}" };
+            return PastRun.Of(run with { Patch = patch }, now) with { FollowsGap = month == 2 && node > 1 };
+        }
+
+        var kernel = Views.Kernel with { Release = "5.14.0-362.8.1.el9_3.x86_64" };
+        var need = new RebootNeed(RebootAnswer.Reboot, "2 open CVEs are known, and CVE-2026-10001 is important")
+        {
+            Open = 2,
+            Cves = ["CVE-2026-10001", "CVE-2026-10002"],
+        };
+        NodeView Node(string name) => Views.Node(name).Publishing(
+            (AttributeNames.Kernel, kernel.Release),
+            (AttributeNames.Patch, kernel.InForce),
+            (AttributeNames.Reboot, need.TextOf(kernel)));
+        var runs =
+            from month in Enumerable.Range(0, 5)
+            from node in Enumerable.Range(1, month is 1 or 4 ? 1 : 3)
+            select Patched(month, node);
+        var known = new KnownRuns
+        {
+            Runs = [.. runs, PastRun.Of(token, Node("node2"), now)!],
+            Nodes = [Node("node1"), Node("node2"), Node("node3")],
+            NodesWithAgent = new HashSet<string> { "node1", "node3" },
+            LocalNode = "node1",
+            Notes = ["node2 is parked, and waits for you"],
+        };
+        return new ReportBuilder(known, (_, _) => new FixedCves(["CVE-2026-10029"], "1-2"), now);
+    }
+
     /// <summary>The record of a run.</summary>
     public static Run Run(string node, DateTimeOffset at, Verdict verdict, string id, string other)
     {
