@@ -160,18 +160,12 @@ if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || :
 fi
 
-# The package of a live patch loads it in its %%post, and deletes the older patch for the next boot in its %%postun. rpm
-# runs a trigger with a high priority before that scriptlet, and one with a low priority after it.
+# The package of a live patch loads it in its %%post, and the older package deletes its patch for the next boot in its
+# %%postun. rpm runs a trigger with a high priority before both.
 %filetriggerin -p <lua> -P 1000000 -- %{patchdir}
-%call_lua before_post
+%call_lua intercept
 
-%filetriggerin -p <lua> -P 1 -- %{patchdir}
-%call_lua restore
-
-%filetriggerpostun -p <lua> -P 1000000 -- %{patchdir}
-%call_lua before_postun
-
-%filetriggerpostun -p <lua> -P 1 -- %{patchdir}
+%transfiletriggerin -p <lua> -- %{patchdir}
 %call_lua restore
 
 %files

@@ -1,7 +1,9 @@
 # A stand-in for the packages that hold live patches on RHEL, as like them as matters here: the name, what it provides and asks for, the path of
-# the module, and scriptlets that act at once. Here they only leave a trace.
+# the module, and scriptlets that act at once. Here they only leave a trace, unless "loads" is defined.
 %{!?patch_version: %global patch_version 1}
 %{!?patch_release: %global patch_release 1}
+%{!?family: %global family 5_14_0-362_8_1}
+%global file kpatch-%{family}-%{patch_version}-%{patch_release}.ko
 %{!?modules: %global modules 1}
 %{!?folder: %global folder /usr/lib/kpatch/%{kernel_release}}
 %global leave_trace() echo "%{name}-%{version}-%{release} %{1}" >>/var/lib/scriptlets-ran
@@ -10,7 +12,7 @@
 %global __os_install_post %{nil}
 %global _use_internal_dependency_generator 0
 
-Name:           kpatch-patch-5_14_0-362_8_1
+Name:           kpatch-patch-%{family}
 Version:        %{patch_version}
 Release:        %{patch_release}.el9_3
 Summary:        Live patch of the tests
@@ -28,7 +30,7 @@ Nothing but a test.
 %install
 mkdir -p %{buildroot}%{folder}
 for number in $(seq %{modules}); do
-    cp %{module} %{buildroot}%{folder}/kpatch-5_14_0-362_8_1-%{version}-%{patch_release}$([ $number -eq 1 ] || echo "-$number").ko
+    cp %{module} %{buildroot}%{folder}/kpatch-%{family}-%{version}-%{patch_release}$([ $number -eq 1 ] || echo "-$number").ko
 done
 
 %pretrans
@@ -39,12 +41,25 @@ done
 
 %post
 %leave_trace post
+%if 0%{?loads}
+/usr/sbin/kpatch install -k %{kernel_release} %{folder}/%{file}
+chcon -t modules_object_t /var/lib/kpatch/%{kernel_release}/%{file}
+if [ "$(uname -r)" = %{kernel_release} ]; then
+    /usr/sbin/kpatch list >/dev/null && /usr/sbin/kpatch load %{file}
+fi
+%{?in_post}
+exit 0
+%endif
 
 %preun
 %leave_trace preun
 
 %postun
 %leave_trace postun
+%if 0%{?loads}
+/usr/sbin/kpatch uninstall -k %{kernel_release} %{file}
+exit 0
+%endif
 
 %posttrans
 %leave_trace posttrans

@@ -52,6 +52,8 @@ def _link(fields: dict, seed: str) -> tuple:
     modinfo = "\n".join(f"    .asciz {_quoted(f'{key}={value}')}" for key, value in fields.items())
     source = "\n".join((
         '    .section .modinfo, "a"', modinfo,
+        # The real kpatch utility reads the name from the kernel's struct module.
+        '    .section .gnu.linkonce.this_module, "aw"', "    .zero 24", f"    .asciz {_quoted(fields['name'])}",
         # Without different content, two versions of a module would have the same build id.
         '    .section .rodata.lab, "a"', f"    .asciz {_quoted(seed or 'lab')}",
         "    .section .text", "    .globl init_module", "init_module:", "    ret",

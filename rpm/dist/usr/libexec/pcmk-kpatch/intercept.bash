@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# While the scriptlet of a live patch runs, triggers.lua makes this file the BASH_ENV. It ends the kpatch utility, which
-# is a bash script, before that loads the patch or changes what is loaded at boot. Other scripts run as always.
+# In a transaction with a live patch, triggers.lua makes this file the BASH_ENV. It ends the kpatch utility, which is a
+# bash script, before that loads the patch or changes what is loaded at boot. Other scripts run as always.
 
 # True if "kpatch uninstall -k KERNEL NAME-VERSION-RELEASE.ko" comes from an upgrade or a reinstallation. Then the copy
 # for the next boot must stay until a run replaces it. After a removal or a downgrade, you want it to go.
