@@ -35,7 +35,7 @@ NOT_HERE = {
     r"apt install \./pcmk-kpatch_.*\.deb": "make check-deb runs dpkg in a separate root",
     r"zypper install .*": "the nodes have no zypper",
     r"tar -x .* pcmk-kpatch-.*\.tar\.gz": "only make release builds the archive",
-    r"dnf --setopt=tsflags=noscripts install .*": "there is no repository; test_packages.py installs such a package",
+    r"dnf .*install .*kpatch-patch = .*": "there is no repository; test_triggers.py installs such a package",
     r"dnf config-manager .*": "there is no repository; PackagesTests.cs sets the same option",
     r"dnf install kernel-.*": "the nodes use the kernel of their host",
     r"chcon -t modules_object_t .*": "the nodes have no SELinux",

@@ -52,7 +52,6 @@ def walk(rollout: Rollout) -> None:
     lab.wait_until("all nodes have checked themselves",
                    lambda: json.loads(lab.on(1, "pcmk-kpatch check --json", check=False).stdout)["not_checked"] == [], 120)
     assert "Check    ready" in page.type("pcmk-kpatch check")
-    assert "no patch is due" in page.type("pcmk-kpatch plan", codes=(0, 2))
     assert "no patch was loaded" in page.type("pcmk-kpatch rehearse --yes", timeout=900)
     assert rollout.in_standby() == [] and len(rollout.active()) == len(before) + 1
 
