@@ -5,12 +5,12 @@ namespace PcmkKpatch.Report;
 /// <summary>A report as one HTML file. It has no script and loads nothing.</summary>
 internal static class ReportPage
 {
+    private const string NotYet = "not yet";
+
     public static string Of(RolloutReport report)
     {
         var where = report.LocalNode is { } node ? $" on {Html.Name(node)}" : "";
         var rollouts = string.Concat(report.Rollouts.Select((rollout, i) => Rollout(rollout, $"{i + 1}")).Reverse());
-        // The table of the nodes has these.
-        var notes = report.Notes.Except(RebootStatus.Describe(report.Reboots)).ToList();
         return $"""
             <!DOCTYPE html>
             <html lang="en">
@@ -31,7 +31,7 @@ internal static class ReportPage
             <h1>Kernel live patches: {Html.Text(report.Asked)}</h1>
             <p class="soft">Written {TimeText.Utc(report.Written)}{where} by pcmk-kpatch {Html.Text(report.Version)}.
             Times are in UTC, by the clock of each node.</p>
-            {PageOverview.Nodes(report)}{Notes("Notes", notes)}{PageOverview.Rollouts(report)}{rollouts}</main>
+            {PageOverview.Nodes(report)}{Notes("Notes", report.Notes)}{PageOverview.Rollouts(report)}{rollouts}</main>
             </body>
             </html>
 
@@ -47,10 +47,10 @@ internal static class ReportPage
     private static string Rollout(ReportedRollout rollout, string id) => $"""
         <section class="rollout" aria-labelledby="h-{id}">
         <h2 id="h-{id}">{Html.Text(rollout.Summary)}</h2>
-        {Notes("What is unknown", [.. rollout.Unknown.Select(part => $"It is unknown {part.Why}")])}<dl>
+        {Notes("What is unknown", [.. rollout.Unknown.Select(part => $"Unknown: {part.Why}")])}<dl>
         {Fact("Outcome", Outcome(rollout))}
         {Fact("Began", TimeText.Utc(rollout.Began))}
-        {Fact("Ended", TimeText.Utc(rollout.Ended))}
+        {Fact("Ended", rollout.Runs.Any(run => run.IsOpen) ? NotYet : TimeText.Utc(rollout.Ended))}
         {Fact("Took", ReportWords.Took(rollout))}
         {Fact("Down", ReportWords.Interruptions(rollout) is { } down ? Html.Text(down) : null)}
         {Fact("Tried", ReportWords.Trials(rollout) is { } tried ? Html.Text(tried) : null)}
@@ -66,7 +66,7 @@ internal static class ReportPage
 
     /// <summary>The outcome of a rollout, in its colour.</summary>
     public static string Outcome(ReportedRollout rollout) => Coloured(rollout.Outcome, rollout.Outcome)
-        + (rollout.IsComplete ? "" : """, <span class="off">as far as known</span>""");
+        + (rollout.IsComplete ? "" : """ <small class="off">partly unknown</small>""");
 
     private static string Patch(RolledPatch patch) => $"""
         {Fact("Patch", Html.Text(ReportWords.Patch(patch)))}
@@ -88,7 +88,7 @@ internal static class ReportPage
             <ul class="legend" aria-label="What the bars mean">
             {string.Concat(phases)}{string.Concat(ends)}</ul>
             <figcaption>A row for each node, a bar for each phase.
-            A hatched column is a time in which no node had a run. It is drawn shorter than it was.</figcaption>
+            A hatched column is a time without a known run. It is drawn shorter than it was.</figcaption>
             </figure>
             """;
     }
@@ -137,8 +137,8 @@ internal static class ReportPage
             {Fact("Started by", run.StartedBy is { } by ? Html.Text(by) : null)}
             {Fact("Waited", run.WaitedSeconds is { } waited ? $"{ReportWords.Time(waited)} for its turn" : null)}
             {Fact("Began", TimeText.Utc(run.Began))}
-            {Fact("Ended", TimeText.Utc(run.Ended))}
-            {Fact("Took", ReportWords.Time(run.Seconds) + away)}
+            {Fact("Ended", run.IsOpen ? NotYet : TimeText.Utc(run.Ended))}
+            {Fact("Took", ReportWords.Took(run) + away)}
             </dl>
             {Table($"Phases {of}", ["Phase", "Began", "Took"], phases)}
             {Table(drained, ["Resource", "During the drain", "At the end"], moved.Concat(stopped).Concat(others))}

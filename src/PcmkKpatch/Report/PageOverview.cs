@@ -48,8 +48,8 @@ internal static class PageOverview
             { Open: 0 } or { Answer: "wait" } => "none known",
             _ => Unknown,
         };
-        return (reboot?.Answer == "reboot" ? $"""<span class="bad">{count}</span>""" : count)
-            + Remark(reboot?.ToString());
+        // The notes below the table name the CVEs, once for all nodes that have the same.
+        return reboot?.Answer == "reboot" ? $"""{count}, <span class="bad">a reboot is needed</span>""" : count;
     }
 
     private static string Row(RolloutReport report, ReportedRollout rollout)
@@ -57,14 +57,15 @@ internal static class PageOverview
         var began = rollout.Began.ToString("yyyy-MM-dd HH:mm:ss");
         var section = report.Rollouts.ToList().FindIndex(shown => shown.Runs[0].Id == rollout.Runs[0].Id);
         var idle = rollout.Nodes.Where(node => ReportWords.Result(rollout, node) == ReportWords.NoRun)
-            .Select(node => node.Name).Intersect(report.Nodes.Select(node => node.Name)).ToList();
+            .Select(node => node.Name).Intersect(report.Nodes.Select(node => node.Name));
+        var knowing = rollout.Unknown.Select(part => part.Node).Distinct();
         var failed = rollout.Runs.Count(run => run.Outcome == PastRollout.Failed);
         return Row(
             s_ofRollouts,
             section < 0 ? began : $"""<a href="#h-{section + 1}">{began}</a>""",
             ReportPage.Outcome(rollout)
                 + Remark(failed > 0 && rollout.Outcome != PastRollout.Failed ? $"failed runs: {failed}" : null),
-            Html.Text(rollout.Summary) + Remark(idle.Count > 0 ? $"no run on {string.Join(", ", idle)}" : null),
+            Html.Text(rollout.Summary) + Remark("no run on", idle) + Remark("see also the report of", knowing),
             ReportWords.Took(rollout),
             ReportWords.AtLeast(rollout, $"{rollout.Interruptions.Sum(service => service.Times)}"));
     }
@@ -82,6 +83,9 @@ internal static class PageOverview
     }
 
     private static string Remark(string? text) => text is null ? "" : $" <small>{Html.Text(text)}</small>";
+
+    private static string Remark(string text, IEnumerable<string> nodes) =>
+        string.Join(", ", nodes) is { Length: > 0 } names ? Remark($"{text} {names}") : "";
 
     private static string Table(string css, string caption, string[] columns, IEnumerable<string> rows) => $"""
         <table class="overview {css}">

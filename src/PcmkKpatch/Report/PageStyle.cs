@@ -56,9 +56,9 @@ internal static class PageStyle
         a { color: inherit; }
         small { display: block; color: var(--soft); font-size: .85em; font-weight: 400; }
         .overview { font-size: .9em; margin-top: 0; }
-        .nodes thead th:first-child { width: 14%; } .nodes thead th:last-child { width: 32%; }
-        .rollouts thead th:first-child { width: 19%; } .rollouts thead th:nth-child(2) { width: 13%; }
-        .rollouts thead th:nth-child(n + 4) { width: 14%; }
+        .nodes thead th:first-child { width: 18%; } .nodes thead th:last-child { width: 20%; }
+        .rollouts thead th:first-child { width: 19%; } .rollouts thead th:nth-child(2) { width: 14%; }
+        .rollouts thead th:nth-child(n + 4) { width: 16%; }
         @media screen and (max-width: 44rem) {
           .overview, .overview :is(caption, tbody, tr, th, td) { display: block; border: 0; padding: 0; }
           .overview thead { display: none; }

@@ -60,7 +60,7 @@ internal static class ReportText
         line("  Delay", ReportWords.Postponed(run));
         line("  By", run.StartedBy);
         line("  Waited", run.WaitedSeconds is { } waited ? $"{ReportWords.Time(waited)} for its turn" : null);
-        line("  Began", $"{TimeText.Utc(run.Began)}, ended {TimeText.Utc(run.Ended)}");
+        line("  Began", TimeText.Utc(run.Began) + (run.IsOpen ? "" : $", ended {TimeText.Utc(run.Ended)}"));
         line("  Phases", List(run.Phases.Select(phase => $"{phase.Name} {ReportWords.Time(phase.Seconds)}")));
         line("  Moved", List(run.Moved.Select(move => ReportWords.Moved(run, move))));
         line("  Stopped", List(run.Stopped));
@@ -89,6 +89,9 @@ internal static class ReportWords
 
     /// <summary>How long the rollout took.</summary>
     public static string Took(ReportedRollout rollout) => AtLeast(rollout, Time(rollout.Seconds));
+
+    /// <summary>How long the run took. Of a parked run, other nodes only know since when it is parked.</summary>
+    public static string Took(ReportedRun run) => run.IsOpen ? $"at least {Time(run.Seconds)}" : Time(run.Seconds);
 
     /// <summary>A figure of the rollout. It may be too low if something is unknown.</summary>
     public static string AtLeast(ReportedRollout rollout, string figure) =>
@@ -138,7 +141,7 @@ internal static class ReportWords
     public static string Run(ReportedRun run)
     {
         var away = run.AwaySeconds is { } seconds ? $", away for {Time(seconds)}" : "";
-        return $"{run.Word}; took {Time(run.Seconds)}{away}";
+        return $"{run.Word}; took {Took(run)}{away}";
     }
 
     /// <summary>How often runs were postponed in a row; null if this was not, or is the first one.</summary>

@@ -163,6 +163,9 @@ internal sealed record ReportedRun
     /// <summary>When it took the token, or when it was created if it never did. By the clock of its node.</summary>
     public required DateTime Began { get; init; }
 
+    /// <summary>It has not ended.</summary>
+    public required bool IsOpen { get; init; }
+
     /// <summary>When it ended. If it has not, the time of the report.</summary>
     public required DateTime Ended { get; init; }
 
@@ -226,6 +229,7 @@ internal sealed record ReportedRun
         Outcome = new PastRollout([run]).Outcome,
         Why = run.Summary.Reason,
         Began = run.Summary.Began.UtcDateTime,
+        IsOpen = run.IsOpen,
         Ended = run.Summary.Ended.UtcDateTime,
         Seconds = run.Took.TotalSeconds,
         AwaySeconds = run.Away?.TotalSeconds,

@@ -67,7 +67,7 @@ internal sealed class Timeline(ReportedRollout rollout, string id)
         var columns = _scale.Gaps.Select(gap => $"""
             <rect class="gap" fill="url(#p-gap)"
               x="{Percent(gap.Left)}" y="{top}" width="{Percent(gap.Right - gap.Left)}" height="{bottom - top}">
-            <title>{TimeText.Duration(gap.To - gap.From)} in which no node had a run</title></rect>
+            <title>{TimeText.Duration(gap.To - gap.From)} without a known run</title></rect>
 
             """);
         var labels = _scale.Gaps.Select(
