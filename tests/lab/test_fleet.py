@@ -81,7 +81,8 @@ def test_nodes_that_differ_for_too_long_are_reported_or_refused(rollout, policy)
         rollout.install_patch(nodes=[1, 2])
         lab.wait_until("node1 and node2 are patched", lambda: rollout.patched(1) and rollout.patched(2) and rollout.token() == "free", 240)
         difference = lab.wait_until("status shows the difference", lambda: re.search(
-            "Differs .*", lab.on(3, ["pcmk-kpatch", "status"], check=False).stdout), 60)[0]
+            r"Differs .*(\n {9}.*)*", lab.on(3, ["pcmk-kpatch", "status"], check=False).stdout), 60)[0]
+        difference = " ".join(difference.split())
         assert rollout.module.name in difference and "node3" in difference and " since 20" in difference, difference
         for index in rollout.nodes:
             lab.on(index, "sed -i 's/ 20[0-9][0-9]-/ 2020-/' /var/lib/pcmk-kpatch/first-seen")

@@ -60,7 +60,7 @@ def test_status_and_plan_list_it_with_the_reason(far):
     assert row["kernel"] == os.uname().release
     assert [n["not_patched"] for n in far.status()["nodes"] if n["name"] != NAME] == [None, None]
     shown = lab.on(1, ["pcmk-kpatch", "status"]).stdout
-    assert re.search(rf"^  {NAME} +online +\S+ +none +not patched: {WHY}$", shown, re.M), shown
+    assert re.search(rf"^  {NAME} +online .* none +not patched$", shown, re.M) and f"{NAME}: {WHY}" in shown, shown
     plan = lab.on(2, ["pcmk-kpatch", "plan", "--json"], check=False, timeout=120)
     planned = {n["name"]: n["not_patched"] for n in json.loads(plan.stdout)["nodes"]}
     assert planned == {"node1": None, "node2": None, NAME: WHY}

@@ -27,7 +27,7 @@ def states_of(node: str, screens: list) -> list:
     states: list = []
     for screen in screens:
         for line in screen:
-            row = re.match(rf"[* ] {node} +(?:online|standby|offline) +\S+ +(\w+)", line)
+            row = re.match(rf"[* ] {node} +(?:online|standby|offline) .* (\S+)$", line.rstrip())
             if row and states[-1:] != [row.group(1)]:
                 states.append(row.group(1))
     return states
@@ -88,14 +88,14 @@ def test_the_live_view_shows_a_rollout_and_needs_little_cpu_time(rollout):
         assert seen == [state for state in order if state in seen] and {"load", "soak"} & set(seen), f"{node}: {states}"
         assert states[-1] in ("patched", "idle"), f"{node}: {states}"
     everything = "\n".join(line for shown in screens for line in shown)
-    assert re.search(r"node\d +\w+ +\S+ +soak: watching the node", everything)
-    assert "waiting token.held: " in everything
-    assert re.search(r"Expected \d of 3 nodes done; end at about \d\d:\d\d UTC, in ", everything)
+    assert re.search(r"node\d +online .* waiting$", everything, re.M)
+    assert len(set(re.findall(r"Soak +\[[#-]+\] (\d+) s of 20 s left", everything))) > 3, "the soak is counted down"
+    assert re.search(r"Progress \[[#-]+\] \d of 3 nodes done; end at about \d\d:\d\d UTC, in ", everything)
 
     lines = lab.on(1, "cat /root/watch.lines").stdout
     assert "\x1b" not in lines
     assert all(re.match(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ ", line) for line in lines.splitlines())
-    assert re.search(r"Token: held by node\d since ", lines)
+    assert re.search(r"Rollout: node\d is being patched ", lines)
 
 
 def test_the_values_of_all_nodes_are_read(rollout):

@@ -140,7 +140,7 @@ internal sealed class InspectCommand(IKernel kernel)
             Print("Here", HereText(report));
             Print("Quarantine", report.Quarantined switch
             {
-                true => "this node crashed while the patch was on probation",
+                true => "this node failed while the patch was on probation",
                 false => "no",
                 null => "not known: try again as root",
             });

@@ -6,10 +6,6 @@ namespace PcmkKpatch.Commands;
 /// </summary>
 internal sealed class StatusPage(StatusQuery query, StatusReport report)
 {
-    // The table shows the kernel and the patch of each node, and whether they are unknown.
-    private static readonly string[] s_driftsInTable =
-        [Catalogue.FleetKernelDrift.Id, Catalogue.FleetPatchDrift.Id, Catalogue.FleetUnknown.Id];
-
     private readonly List<LiveNode> _nodes =
     [
         .. query.Cluster.View.Nodes.Zip(report.Nodes, (node, status) =>
@@ -82,7 +78,7 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
             yield return new("Rehearse", rehearsal.ToString()) { HasCommands = true };
         foreach (var reboot in RebootStatus.Describe(report.Reboots.Where(HasAnswered)))
             yield return new("Reboot", reboot);
-        foreach (var drift in report.Drifts.Where(drift => !s_driftsInTable.Contains(drift.Id)))
+        foreach (var drift in report.Drifts.Where(IsWorthALine))
         {
             var comparison = drift.Command is { } command ? $". To compare them: {command}" : "";
             yield return new("Differs", drift.Why + comparison) { HasCommands = true };
@@ -93,6 +89,13 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
         if (report.LastRollout is { } last && Token is not { State: TokenState.Held or TokenState.Parked })
             yield return new("Last", last.Summary);
     }
+
+    // The table shows the kernel and the patch of each node, and whether they are unknown. Since when they have
+    // differed only matters if nothing else explains it.
+    private bool IsWorthALine(Issue drift) =>
+        drift.Id == Catalogue.FleetKernelDrift.Id || drift.Id == Catalogue.FleetPatchDrift.Id
+            ? !IsRunning && report.WhatToDo is null
+            : drift.Id != Catalogue.FleetUnknown.Id;
 
     private bool IsQuarantineExplained(string patch) => report.Summary.Contains(patch, StringComparison.Ordinal)
         && report.Summary.Contains("quarantined", StringComparison.Ordinal);
