@@ -180,6 +180,8 @@ internal sealed class Agent(ILogger log)
     {
         // Pacemaker first links the old CIB to a backup, which starts this. The new one follows a moment later.
         Thread.Sleep(TimeSpan.FromMilliseconds(300));
+        if (Attempt.Run(SummaryFolder.CopyNews) is { } failure)
+            log.Warn($"the runs that the nodes have published were not copied: {failure}");
         var host = new ThisHost(CrmNode.LocalName);
         if (!IsByHand(ReadParameters()) && host.ReadPolicy() is { } policy)
         {
