@@ -5,11 +5,13 @@ namespace PcmkKpatch.Livepatch;
 
 /// <summary>
 /// GRUB, whose tools have other names on each distribution. RHEL also has grubby, which knows the menu in
-/// /boot/loader/entries, and on s390x that of zipl. Without grubby, the menu is in grub.cfg. The next kernel is never
+/// /boot/loader/entries, and on s390x that of zipl. Otherwise, the menu is in grub.cfg. The next kernel is never
 /// guessed from the installed ones.
 /// </summary>
 internal sealed class BootLoader : IBootLoader
 {
+    private const string EfiConfig = "/etc/grub2-efi.cfg";
+
     // GRUB's own script 00_header has the same list.
     private static readonly string[] s_readOnly =
         ["btrfs", "cpiofs", "newc", "odc", "romfs", "squash4", "tarfs", "zfs"];
@@ -38,13 +40,14 @@ internal sealed class BootLoader : IBootLoader
 
     // grubby answers with the saved entry, even if GRUB's settings name another default.
     private string FindDefaultKernel(Dictionary<string, string> variables) =>
-        HasGrubby && (Grub is null || ReadDefaultSetting() == "saved")
+        HasGrubby && (Grub is null || ReadSettingsForGrubby()?.Default == "saved")
             ? GrubMenu.ReleaseIn(AskGrubby("--default-kernel").Trim())
             : ReadMenu().DefaultRelease(variables.GetValueOrDefault(GrubVariables.Saved, ""));
 
     public string? CheckFiles(string release) => Attempt.Run(() =>
     {
-        foreach (var file in ReadMenu().InitramfsOf(release).Where(file => !File.Exists(file) || ReadSize(file) == 0))
+        var files = ReadMenu().InitramfsOf(release, File.Exists);
+        foreach (var file in files.Where(file => !File.Exists(file) || ReadSize(file) == 0))
             throw new FormatException($"{file} is missing or empty");
         // The package has the kernel there on RHEL, and a script copies it to /boot. On SLES, /boot has a link to it.
         var (original, copy) = ($"/lib/modules/{release}/vmlinuz", $"/boot/vmlinuz-{release}");
@@ -127,25 +130,30 @@ internal sealed class BootLoader : IBootLoader
 
     private GrubMenu ReadMenu()
     {
-        if (HasGrubby)
-            return GrubMenu.ParseGrubby(AskGrubby("--info=ALL"), ReadDefaultSetting());
+        if (HasGrubby && ReadSettingsForGrubby() is { } settings)
+            return GrubMenu.ParseGrubby(AskGrubby("--info=ALL"), settings.Default);
         return Grub is { } grub
-            ? GrubMenu.ParseConfig(Files.ReadText($"/boot/{grub}/grub.cfg"))
+            ? GrubMenu.ParseConfig(ReadConfig(grub))
             : throw new FormatException("neither grubby nor GRUB's tools are installed on this node");
     }
 
-    // On RHEL, the place of grub.cfg depends on the firmware. This is the file from which it is made.
-    private static string ReadDefaultSetting()
+    // On RHEL 8, the place of grub.cfg depends on the firmware.
+    private static string ReadConfig(string grub) => Files.ReadText(
+        Directory.Exists("/sys/firmware/efi") && File.Exists(EfiConfig) ? EfiConfig : $"/boot/{grub}/grub.cfg");
+
+    // Null if GRUB has a menu of its own. RHEL still writes the entries that grubby shows, but GRUB does not know them.
+    private static GrubSettings? ReadSettingsForGrubby()
     {
-        const string Settings = "/etc/default/grub";
-        var settings = GrubVariables.Parse(File.Exists(Settings) ? Files.ReadText(Settings) : "");
-        if (settings.TryGetValue("GRUB_DEFAULT", out var setting))
-            return setting.Trim('"', '\'', ' ');
-        // Images of RHEL 8.4 and 8.5 have a grub.cfg that was not made from it: osbuild/osbuild-composer#2418.
-        string[] made = ["/boot/grub2/grub.cfg", "/etc/grub2-efi.cfg"];
-        var readsSaved = made.Where(File.Exists).Any(file =>
+        var settings = GrubSettings.Read();
+        // The setting has no effect before grub2-mkconfig has run.
+        if (settings.UsesEntryFiles is not ("" or "true") && Grub is { } grub
+            && !ReadConfig(grub).Split('\n').Any(line => line.Trim() == "blscfg"))
+            return null;
+        // Images of RHEL 8.4 and 8.5 have a grub.cfg that ignores the settings: osbuild/osbuild-composer#2418.
+        string[] made = ["/boot/grub2/grub.cfg", EfiConfig];
+        var readsSaved = settings.Default.Length == 0 && made.Where(File.Exists).Any(file =>
             Files.ReadText(file).Contains(GrubMenu.SavedEntry, StringComparison.Ordinal));
-        return readsSaved ? "saved" : "";
+        return readsSaved ? settings with { Default = "saved" } : settings;
     }
 
     // The package grub2-efi makes it a link to the EFI partition, also on machines with a BIOS, for example in Azure's

@@ -158,11 +158,22 @@ internal sealed class GrubMenu
         ?? throw new FormatException($"no entry in GRUB's menu starts the kernel {release}");
 
     /// <summary>The files in /boot that GRUB loads as the initramfs of a kernel.</summary>
-    public IReadOnlyList<string> InitramfsOf(string release)
+    /// <param name="release">The kernel.</param>
+    /// <param name="exists">Says whether there is a file with that path.</param>
+    public IReadOnlyList<string> InitramfsOf(string release, Func<string, bool> exists)
     {
-        // GRUB sees another path if /boot is a file system of its own. tuned adds the variable $tuned_initrd.
-        var files = Follow(EntryFor(release))!.Initramfs.Where(file => file.StartsWith('/'));
-        List<string> paths = [.. files.Select(file => $"/boot/{Path.GetFileName(file)}")];
+        static string WithoutDevice(string path) => path[(path.LastIndexOf(')') + 1)..];
+        var entry = Follow(EntryFor(release));
+        // GRUB has another name for /boot if it is a file system or a subvolume. The kernel's path shows which.
+        var kernel = WithoutDevice(entry?.Kernel ?? "");
+        List<int> folders = [.. kernel.Index().Where(letter => letter.Item == '/').Select(slash => slash.Index)];
+        var boot = kernel[..folders.FirstOrDefault(end => exists($"/boot{kernel[end..]}"), folders.LastOrDefault())];
+        string Locate(string file) => file.StartsWith($"{boot}/", StringComparison.Ordinal)
+            ? $"/boot{file[boot.Length..]}"
+            : $"/boot/{Path.GetFileName(file)}";
+        // tuned adds the variable $tuned_initrd.
+        var files = (entry?.Initramfs ?? []).Select(WithoutDevice).Where(file => file.StartsWith('/'));
+        List<string> paths = [.. files.Select(Locate)];
         return paths.Count > 0 ? paths : throw new FormatException("GRUB's menu has no initramfs for it");
     }
 
@@ -213,7 +224,8 @@ internal sealed class GrubMenu
     private static string? ReadId(List<string> words)
     {
         var option = words.FindIndex(word => word is "$menuentry_id_option" or "--id");
-        return option > 0 ? words[option + 1] : null;
+        var joined = words.Find(word => word.StartsWith("--id=", StringComparison.Ordinal));
+        return option > 0 ? words[option + 1] : joined?["--id=".Length..];
     }
 
     // The words of a line without their quotes, which are those of a shell.
@@ -231,6 +243,8 @@ internal sealed class GrubMenu
                 quote = null;
             else if (quote is null && c is '\'' or '"')
                 quote = c;
+            else if (quote is null && c == '#' && word.Length == 0)
+                break;
             else if (quote is not null || !char.IsWhiteSpace(c))
                 word.Append(c);
             else if (word.Length > 0)

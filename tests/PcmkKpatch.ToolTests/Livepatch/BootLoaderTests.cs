@@ -105,10 +105,10 @@ public sealed class BootLoaderTests
     public void the_initramfs_of_a_kernel_is_in_its_entry()
     {
         var rhel = GrubMenu.ParseGrubby(Golden("el9.grubby.txt"), "saved");
-        Assert.That(rhel.InitramfsOf(New), Is.EqualTo((string[])[$"/boot/initramfs-{New}.img"]));
-        Assert.That(Debian().InitramfsOf(DebianOld), Is.EqualTo((string[])[$"/boot/initrd.img-{DebianOld}"]));
+        Assert.That(rhel.InitramfsOf(New, Nowhere), Is.EqualTo((string[])[$"/boot/initramfs-{New}.img"]));
+        Assert.That(Debian().InitramfsOf(DebianOld, Nowhere).Single(), Is.EqualTo($"/boot/initrd.img-{DebianOld}"));
         var without = GrubMenu.ParseConfig($"menuentry 'Linux' {{\n linux /vmlinuz-{DebianOld}\n}}");
-        Assert.That(() => without.InitramfsOf(DebianOld), Throws.TypeOf<FormatException>());
+        Assert.That(() => without.InitramfsOf(DebianOld, Nowhere), Throws.TypeOf<FormatException>());
     }
 
     [Test]
@@ -311,6 +311,8 @@ public sealed class BootLoaderTests
         var answer = Shell.Script(script);
         Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
     }
+
+    private static bool Nowhere(string path) => false;
 
     private static GrubMenu Debian(string setting = "0") => GrubMenu.ParseConfig(
         Golden("debian12.grub.cfg").Replace("${saved_entry}", setting, StringComparison.Ordinal));

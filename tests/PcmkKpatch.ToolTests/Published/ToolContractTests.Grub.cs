@@ -38,6 +38,10 @@ internal sealed partial class ToolContractTests
     // grubby answers with the saved entry in all these cases.
     [TestCase("GRUB_DEFAULT=saved", Old)]
     [TestCase("GRUB_DEFAULT=\"saved\" ", Old)]
+    [TestCase("GRUB_DEFAULT=saved # note", Old)]
+    [TestCase("mine=sav; echo hello; GRUB_DEFAULT=${mine}ed", Old)]
+    [TestCase("GRUB_DEFAULT=saved\nexport GRUB_DEFAULT=0", New)]
+    [TestCase("GRUB_DEFAULT='saved", null)]
     [TestCase("GRUB_DEFAULT=0", New)]
     [TestCase("GRUB_TIMEOUT=5", New)]
     [TestCase("GRUB_DEFAULT=removed", null)]
