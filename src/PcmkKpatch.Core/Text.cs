@@ -113,8 +113,29 @@ public static class PlainText
         return string.Create(clipped.Length, clipped, (plain, from) =>
         {
             for (var i = 0; i < plain.Length; i++)
-                plain[i] = IsVisible(from[i]) ? from[i] : '?';
+            {
+                // Two characters together may be one sign.
+                var start = i > 0 && char.IsSurrogatePair(from, i - 1) ? i - 1 : i;
+                plain[i] = IsVisible(CharUnicodeInfo.GetUnicodeCategory(from, start)) ? from[i] : '?';
+            }
         });
+    }
+
+    /// <summary>The clean text with \u00f6 for "ö", and so on. <see cref="FromAscii"/> reads it.</summary>
+    public static string ToAscii(string text) => text.AsSpan().ContainsAnyExceptInRange(' ', '~')
+        ? string.Concat(Clean(text, text.Length).Select(sign => sign <= '~' ? $"{sign}" : $"\\u{(int)sign:x4}"))
+        : text;
+
+    /// <summary>Restores the signs that <see cref="ToAscii"/> has replaced.</summary>
+    public static string FromAscii(string text)
+    {
+        static string Restore(string part) =>
+            part.Length >= 4 && ushort.TryParse(part.AsSpan(0, 4), NumberStyles.AllowHexSpecifier, null, out var code)
+            && code > '~'
+                ? (char)code + part[4..]
+                : $"\\u{part}";
+        var parts = text.Split("\\u");
+        return parts.Length == 1 ? text : Clean(parts[0] + string.Concat(parts[1..].Select(Restore)), int.MaxValue);
     }
 
     /// <summary>
@@ -137,7 +158,7 @@ public static class PlainText
         yield return line;
     }
 
-    private static bool IsVisible(char character) => char.GetUnicodeCategory(character) is not (
+    private static bool IsVisible(UnicodeCategory category) => category is not (
         UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.Surrogate
         or UnicodeCategory.PrivateUse or UnicodeCategory.OtherNotAssigned
         or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);

@@ -19,7 +19,7 @@ internal static class Notifier
     /// <summary>The same with a given program.</summary>
     public static NotifyFailure? Start(string program, Notice notice)
     {
-        if (RootOnly.Problem(program) is { } problem)
+        if ((RootOnly.Problem(program) ?? AdminProgram.FindProblemInScript(program, isForShell: true)) is { } problem)
             return new NotifyFailure($"{program} not run: {problem}", MayPass: false);
         try
         {

@@ -22,14 +22,9 @@ internal sealed record ToolAnswer(int ExitCode, ArraySegment<byte> Bytes, string
     public string Output => Encoding.UTF8.GetString(Bytes);
 
     /// <summary>The last line that it printed, if possible an error: enough for a message.</summary>
-    public string LastLine
-    {
-        get
-        {
-            var text = string.IsNullOrWhiteSpace(Errors) ? Output : Errors;
-            return text.TrimEnd().Split('\n')[^1].Trim();
-        }
-    }
+    public string LastLine => FindLastLine(string.IsNullOrWhiteSpace(Errors) ? Output : Errors);
+
+    public static string FindLastLine(string text) => text.TrimEnd().Split('\n')[^1].Trim();
 
     /// <summary>Reads its standard output as a stream.</summary>
     public TextReader OpenOutput() =>
@@ -129,7 +124,8 @@ internal static class Tool
         }
         catch (Exception e) when (e is Win32Exception or IOException or CliWrapException or InvalidOperationException)
         {
-            throw Failure(null, e.Message);
+            // CliWrap's own message only refers to the exception inside of it.
+            throw Failure(null, e.GetBaseException().Message);
         }
         finally
         {
@@ -187,36 +183,6 @@ internal static class Tool
                     await clock.CancelAsync().ConfigureAwait(false);
             }
         });
-}
-
-/// <summary>
-/// A check that the administrator wrote. A parameter names it, so its path is in the CIB. It runs as root only if
-/// nobody but root can change it, without a shell, in the environment of our tools, and for at most a minute.
-/// </summary>
-internal static class AdminProgram
-{
-    private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(60);
-
-    /// <summary>Runs the program. Does not throw.</summary>
-    /// <returns>Null if it exits with 0 or had to end; otherwise its last line, or why it did not run.</returns>
-    public static string? Check(
-        string path, IReadOnlyDictionary<string, string>? environment = null, Func<bool>? mustEnd = null)
-    {
-        if (RootOnly.Problem(path) is { } problem)
-            return $"not run: {problem}";
-        try
-        {
-            var answer = Tool.TryRun(path, [], s_deadline, environment, mustEnd);
-            if (answer.ExitCode == 0)
-                return null;
-            var exitCode = $"exit code {answer.ExitCode}";
-            return answer.LastLine.Length > 0 ? $"{exitCode}: {answer.LastLine}" : exitCode;
-        }
-        catch (ToolFailedException e)
-        {
-            return e.Message;
-        }
-    }
 }
 
 /// <summary>

@@ -66,7 +66,10 @@ internal static class NodeAttributes
             var value = line.IndexOf(ValueLabel, StringComparison.Ordinal);
             // The value may contain anything, and ends with the line.
             if (host >= 0 && value > host && line[^1] == '"' && line.Length > value + ValueLabel.Length)
-                values[line[(host + HostLabel.Length)..value]] = line[(value + ValueLabel.Length)..^1];
+            {
+                var node = line[(host + HostLabel.Length)..value];
+                values[node] = PlainText.FromAscii(line[(value + ValueLabel.Length)..^1]);
+            }
         }
 
         return values;
@@ -125,6 +128,6 @@ internal static class NodeAttributes
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 
-    // Every tool runs in the C locale, and attrd_updater then rejects other characters.
-    private static string Shown(string value) => string.Concat(value.Select(c => c is >= ' ' and <= '~' ? c : '?'));
+    // Every tool runs in the C locale, and attrd_updater then rejects other characters than those of ASCII.
+    private static string Shown(string value) => PlainText.ToAscii(value);
 }

@@ -199,7 +199,8 @@ internal sealed record CrmMon
             }
             else if (element.Name == "attribute")
             {
-                _attributes[_attributesOf][element.Required(Name, "name")] = element.Required(Name, "value");
+                var (name, value) = (element.Required(Name, "name"), element.Required(Name, "value"));
+                _attributes[_attributesOf][name] = name == AttributeNames.State ? PlainText.FromAscii(value) : value;
             }
         }
 

@@ -9,11 +9,38 @@ public sealed class HealthReaderTests
     [Test]
     public void a_successful_check_has_no_complaint() => Assert.That(Ask("echo all well; exit 0"), Is.Null);
 
-    [Test]
-    public void a_failed_check_is_quoted() =>
-        Assert.That(
-            Ask("echo looking; echo 'the database is slow' >&2; exit 3"),
-            Is.EqualTo("exit code 3: the database is slow"));
+    [TestCase("echo looking; echo 'Größe: 0'", "Größe: 0")]
+    [TestCase("echo 'the database is slow' >&2", "the database is slow")]
+    [TestCase("echo 'db is slow'; echo 'Warning: old' >&2", "db is slow (on standard error: Warning: old)")]
+    public void a_failed_check_is_quoted(string script, string said) =>
+        Assert.That(Ask($"{script}; exit 3"), Is.EqualTo($"exit code 3: {said}"));
+
+    [TestCase(@"#!/bin/sh\nexit 0\n", "644", "is not executable. Run: chmod +x ")]
+    [TestCase(@"#!/bin/sh\r\nexit 0\r\n", "755", "CRLF")]
+    [TestCase(@"#!/usr/bin/env sh\r\nexit 0\r\n", "755", "CRLF")]
+    [TestCase(@"exit 0\n", "755", "does not begin with a line such as #!/bin/sh")]
+    [TestCase("", "755", "does not begin with a line such as #!/bin/sh")]
+    [TestCase(@"\357\273\277#!/bin/sh\nexit 0\n", "755", "byte order mark")]
+    [TestCase(@"#! /bin/none -e\n", "755", "needs the interpreter /bin/none,")]
+    public void a_run_and_check_say_why_a_program_cannot_be_started(string content, string mode, string why)
+    {
+        using var folder = new TempFolder();
+        var file = folder.At("check");
+        Shell.Run("sh", ["-c", "printf \"$2\" >\"$1\"; chmod $3 \"$1\"", "sh", file, content, mode]);
+
+        var found = AdminProgram.CheckFiles(Parameters.Defaults with { HealthCheck = file }).Single();
+
+        Assert.That(new HealthReader().RunCheck(file), Does.StartWith($"not run: {file} ").And.Contain(why));
+        Assert.That(found.Why, Does.Contain(why));
+    }
+
+    [TestCase("/usr/bin/true", null)]
+    [TestCase("/usr/bin/true --quick", "gets no arguments")]
+    [TestCase("/usr/bin", "is a folder")]
+    [TestCase("/nowhere/tell", "is not installed")]
+    public void check_reports_a_path_that_names_no_program(string path, string? why) => Assert.That(
+        AdminProgram.CheckFiles(Parameters.Defaults with { Notify = path }).SingleOrDefault()?.Why,
+        why is null ? Is.Null : Does.Contain(why));
 
     [Test]
     public void a_failed_check_without_output_is_reported_with_its_exit_code() =>

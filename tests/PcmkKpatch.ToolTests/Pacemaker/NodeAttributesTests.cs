@@ -19,6 +19,7 @@ public sealed class NodeAttributesTests
 
     [TestCase("name=\"kpatch-state\" host=\"a\" value=\"say \"x\" value=\"y\"\"", "a", "say \"x\" value=\"y\"")]
     [TestCase("name=\"kpatch-state\" host=\"a b\" value=\"=\"", "a b", "=")]
+    [TestCase(@"name=""kpatch-state"" host=""a"" value=""Gr\u00f6\u00dfe""", "a", "Größe")]
     public void an_attribute_value_may_contain_any_character(string line, string node, string value) =>
         Assert.That(NodeAttributes.Parse(line), Is.EquivalentTo(new Dictionary<string, string> { [node] = value }));
 

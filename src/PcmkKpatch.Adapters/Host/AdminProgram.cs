@@ -1,0 +1,104 @@
+using System.Text;
+using Mono.Unix.Native;
+
+namespace PcmkKpatch.Host;
+
+/// <summary>
+/// A program that the administrator wrote. A parameter names it, so its path is in the CIB. It runs as root only if
+/// nobody but root can change it, without a shell, in the environment of our tools, and for at most a minute.
+/// </summary>
+internal static class AdminProgram
+{
+    // The kernel reads this much to find the interpreter: BINPRM_BUF_SIZE.
+    private const int HeadSize = 256;
+
+    // Both lines must fit into one message.
+    private const int LongestOfTwoLines = 150;
+    private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(60);
+
+    /// <summary>Runs a check. Does not throw.</summary>
+    /// <returns>Null if it exits with 0 or had to end; otherwise its last line, or why it did not run.</returns>
+    public static string? Check(
+        string path, IReadOnlyDictionary<string, string>? environment = null, Func<bool>? mustEnd = null)
+    {
+        if (RootOnly.Problem(path) is { } problem)
+            return $"not run: {problem}";
+        string failure;
+        try
+        {
+            var answer = Tool.TryRun(path, [], s_deadline, environment, mustEnd);
+            if (answer.ExitCode == 0)
+                return null;
+            failure = Describe(answer);
+        }
+        catch (ToolFailedException e)
+        {
+            failure = e.Message;
+        }
+
+        // The kernel only says "No such file or directory" or "Exec format error".
+        return FindProblem(path, isForShell: false) is { } cause ? $"not run: {cause}" : failure;
+    }
+
+    /// <summary>The programs in the parameters that this node cannot start. None is run.</summary>
+    public static IEnumerable<Issue> CheckFiles(Policy policy) => ParameterChecks.CheckPrograms(
+        policy, path => FindProblem(path, isForShell: path != policy.HealthCheck && path != policy.GateCommand));
+
+    /// <summary>Why the kernel cannot start this script. Null if it can, or if the file cannot be read.</summary>
+    /// <param name="path">The program.</param>
+    /// <param name="isForShell">A shell runs it if it names no interpreter. That is so for notify.</param>
+    public static string? FindProblemInScript(string path, bool isForShell)
+    {
+        if (FactReader.Try(() => ReadFirstLine(path)).OrNull() is not { } line || line is [(char)0x7f, ..])
+            return null;
+        if (line.StartsWith("\ufeff#!", StringComparison.Ordinal) && !isForShell)
+            return $"{path} has a byte order mark before its #!. Save it as UTF-8 without one";
+        var words = line.StartsWith("#!", StringComparison.Ordinal)
+            ? line[2..].Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)
+            : [];
+        // Perl ignores the carriage return after its options.
+        if (line.EndsWith('\r') && !(words.Length > 1 && Path.GetFileName(words[0]) == "perl"))
+            return $"{path} has the line endings of Windows (CRLF). Convert it: sed -i 's/\\r$//' {path}";
+        if (words.Length == 0)
+            return isForShell ? null : $"{path} does not begin with a line such as #!/bin/sh. Add one";
+        return File.Exists(Path.Combine("/", words[0]))
+            ? null
+            : $"{path} needs the interpreter {words[0]}, which is not installed on this node";
+    }
+
+    private static string? FindProblem(string path, bool isForShell)
+    {
+        if (Directory.Exists(path))
+            return $"{path} is a folder";
+        if (Syscall.access(path, AccessModes.F_OK) != 0)
+        {
+            return path.Split(' ')[0] is var program && program != path && File.Exists(program)
+                ? $"\"{path}\" is not a file. The program gets no arguments: put them into a script"
+                : $"{path} is not installed on this node";
+        }
+
+        if (Syscall.access(path, AccessModes.X_OK) == 0)
+            return FindProblemInScript(path, isForShell);
+        return Syscall.statvfs(path, out var mount) == 0 && mount.f_flag.HasFlag(MountFlags.ST_NOEXEC)
+            ? $"{path} is on a file system that is mounted with noexec. Move it"
+            : $"{path} is not executable. Run: chmod +x {path}";
+    }
+
+    private static string ReadFirstLine(string path)
+    {
+        using var file = Files.Open(path);
+        var head = new byte[HeadSize];
+        var length = file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
+        return Encoding.UTF8.GetString(head, 0, length).Split('\n')[0];
+    }
+
+    // The reason may be on either stream, with a warning or a progress report on the other one.
+    private static string Describe(ToolAnswer answer)
+    {
+        var (output, errors) = (ToolAnswer.FindLastLine(answer.Output), ToolAnswer.FindLastLine(answer.Errors));
+        var said = output.Length > 0 && errors.Length > 0
+            ? $"{PlainText.Clean(output, LongestOfTwoLines)} (on standard error: {errors})"
+            : answer.LastLine;
+        return said.Length > 0 ? $"exit code {answer.ExitCode}: {said}" : $"exit code {answer.ExitCode}";
+    }
+}
