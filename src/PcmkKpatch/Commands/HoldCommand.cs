@@ -48,7 +48,8 @@ internal sealed class HoldCommand(IHost host)
     {
         string? error = null;
         var until = end is null ? null : TypedTime.Future(end, DateTimeOffset.UtcNow, TimeZoneInfo.Local, out error);
-        error ??= node is null ? null : WhyUnknown(node);
+        if (error is null && node is not null)
+            node = FindNode(node, out error);
         if (error is not null)
             return Terminal.Refuse(error);
 
@@ -81,8 +82,15 @@ internal sealed class HoldCommand(IHost host)
             return Terminal.Refuse(why);
         OperatorAction.WaitUntilIdle();
         var cleared = CibHolds.Clear(node);
-        if (cleared.Count == 0 && node is not null && WhyUnknown(node) is { } error)
-            return Terminal.Refuse(error);
+        // The hold of a node that was removed can be cleared, too. So ask the cluster for the name only now.
+        if (cleared.Count == 0 && node is not null)
+        {
+            if (FindNode(node, out var error) is not { } known)
+                return Terminal.Refuse(error!);
+            if (known != node)
+                return Clear(known);
+        }
+
         foreach (var hold in cleared)
             Terminal.Print($"no longer held: {HoldStatus.Of(hold)}");
         if (cleared.Count > 0)
@@ -120,11 +128,13 @@ internal sealed class HoldCommand(IHost host)
     }
 
     // Remote and guest nodes are never patched, so they cannot be held.
-    private static string? WhyUnknown(string node)
+    private static string? FindNode(string typed, out string? error)
     {
         var names = CrmMon.Ask().Nodes.Where(known => known.IsMember).Select(known => known.Name).ToList();
-        return names.Contains(node)
-            ? null
-            : $"this cluster has no node {node} that could be patched; its nodes are {string.Join(", ", names)}";
+        var node = Names.FindNode(typed, names);
+        error = node is null
+            ? $"this cluster has no node {typed} that could be patched; its nodes are {string.Join(", ", names)}"
+            : null;
+        return node;
     }
 }
