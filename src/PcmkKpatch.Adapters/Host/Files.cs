@@ -171,12 +171,19 @@ internal static class Files
         return reader.ReadToEnd();
     }
 
-    /// <summary>
-    /// Reads a variable from a file that a shell reads, so its last assignment is in force. Null if there is none.
-    /// </summary>
-    public static string? ReadVariable(string path, string name) => ReadText(path).Split('\n')
-        .Select(line => line.Trim().Split('=', 2)).LastOrDefault(words => words.Length == 2 && words[0] == name)?[1]
-        .Trim('"', '\'');
+    /// <summary>Reads a variable from an <see cref="EnvironmentFile"/>. Null if it or the file is missing.</summary>
+    /// <exception cref="ToolFailedException">The file cannot be read, or the value is not clear.</exception>
+    public static string? ReadVariable(string path, string name)
+    {
+        try
+        {
+            return ReadIfThere(path, ReadText) is { } text ? EnvironmentFile.Find(text, name) : null;
+        }
+        catch (FormatException e)
+        {
+            throw new ToolFailedException(path, null, e.Message);
+        }
+    }
 
     /// <summary>Reads a file with that method, or returns null if there is no such file.</summary>
     /// <exception cref="ToolFailedException">The file cannot be read.</exception>

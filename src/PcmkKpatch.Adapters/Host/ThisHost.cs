@@ -122,11 +122,19 @@ internal sealed class ThisHost(Func<string> node) : IHost
 /// <summary>The environment of Pacemaker's daemons.</summary>
 internal static class PacemakerSettings
 {
-    private static readonly string[] s_files = ["/etc/sysconfig/pacemaker", "/etc/default/pacemaker"];
+    // pacemaker.service also reads the file of sbd, after its own.
+    private static readonly string[] s_files =
+        ["/etc/sysconfig/pacemaker", "/etc/default/pacemaker", "/etc/sysconfig/sbd", "/etc/default/sbd"];
 
-    /// <summary>What Pacemaker does to the standby of a node that joins; see pacemakerd(8).</summary>
-    public static string ReadStartState() => s_files.Where(File.Exists)
-        .Select(file => Files.ReadVariable(file, "PCMK_node_start_state")).OfType<string>().LastOrDefault("default");
+    /// <summary>
+    /// What Pacemaker does to the standby of a node that joins: "standby", "online" or "default". It takes any other
+    /// value for the default: set_join_state() in daemons/controld/controld_join_client.c.
+    /// </summary>
+    public static string ReadStartState()
+    {
+        var values = s_files.Select(file => Files.ReadVariable(file, "PCMK_node_start_state")).OfType<string>();
+        return Names.Find(values.LastOrDefault(""), ["standby", "online"]) ?? "default";
+    }
 }
 
 internal static class Hosts
@@ -142,7 +150,6 @@ internal static class HostReader
     private const string AutomaticTimer = "dnf-automatic.timer";
     private const string AutomaticSettings = "/etc/dnf/automatic.conf";
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(10);
-    private static readonly string[] s_yes = ["1", "yes", "true", "on"];
     private static readonly string[] s_folders = [Paths.State, Paths.Runtime, "/var/lib/kpatch"];
 
     // These always install updates. dnf-automatic.timer only does so if its settings say so.
@@ -232,8 +239,7 @@ internal static class HostReader
     private static bool AutomaticInstalls() => File.Exists(AutomaticSettings)
         && Files.ReadText(AutomaticSettings).Split('\n')
             .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
-            .Any(words => words is ["apply_updates", var value]
-                && s_yes.Contains(value, StringComparer.OrdinalIgnoreCase));
+            .Any(words => words is ["apply_updates", var value] && Booleans.Read(value) == true);
 }
 
 /// <summary>The processor time of this process and of the tools that it waited for.</summary>

@@ -69,7 +69,7 @@ internal sealed class Cib
             Hana = [.. Primitives.Where(primitive => HanaDefinition.IsAgent(primitive.Agent)).Select(ToHanaDefinition)],
             KeptAway =
             [
-                .. _locations.Where(location => location is { Score: "-INFINITY", Node.Length: > 0 })
+                .. _locations.Where(location => location is { IsNever: true, Node.Length: > 0 })
                     .Select(location => new KeptAway(location.Id, location.Resource, location.Node)),
             ],
             NotFollowed = [.. used.Select(attributes => attributes?.NotFollowed).OfType<string>().Distinct()],
@@ -239,6 +239,8 @@ internal sealed class Cib
         private static readonly string[] s_movePrefixes = ["cli-ban-", "cli-prefer-", "cli-standby-"];
 
         public bool IsOfMove => s_movePrefixes.Any(prefix => Id.StartsWith(prefix, StringComparison.Ordinal));
+
+        public bool IsNever => CibScore.Read(Score) == -CibScore.Infinity;
 
         public static LocationConstraint Read(XmlElement element)
         {

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text.RegularExpressions;
 
 namespace PcmkKpatch.Pacemaker;
 
@@ -119,7 +118,7 @@ internal static class Fencing
 }
 
 /// <summary>What the CIB says about fencing and crm_mon does not.</summary>
-internal static partial class FenceConfig
+internal static class FenceConfig
 {
     private static readonly char[] s_separators = [' ', '\t', '\n', ',', ';'];
 
@@ -130,10 +129,10 @@ internal static partial class FenceConfig
         // A backslash in a map quotes the character after it.
         if (!IsPlain(device) || map?.Contains('\\', StringComparison.Ordinal) == true)
             return null;
-        var check = device.Parameters["pcmk_host_check"];
-        if (check == "none")
+        var check = device.Parameters["pcmk_host_check"]?.ToUpperInvariant();
+        if (check == "NONE")
             return true;
-        if (check is not (null or "static-list") || (list is null && map is null))
+        if (check is not (null or "STATIC-LIST") || (list is null && map is null))
             return null;
         var mapped = (map ?? "").Split(s_separators).Select(pair => pair.Split([':', '='])[0]);
         return (list ?? "").Split(s_separators).Concat(mapped).Contains(node, StringComparer.OrdinalIgnoreCase);
@@ -146,15 +145,15 @@ internal static partial class FenceConfig
         if (timeouts.Count == 0)
             return false;
         // Watchdog fencing is off without a time to wait for it. A negative time stands for twice that of sbd.
-        if (timeouts.Count > 1 || Interval().Match(timeouts[0]) is not { Success: true } timeout)
+        if (timeouts.Count > 1 || Durations.ReadAsPacemaker(timeouts[0].TrimStart(' ', '+', '-')) is not { } timeout)
             return null;
-        if (timeout.Groups["zero"].Success)
+        if (timeout == TimeSpan.Zero)
             return false;
         // The DC writes this property.
         return AllOf(cib, "have-watchdog").Distinct().ToArray() switch
         {
-            ["true"] => true,
-            ["false"] => false,
+            [var value] when CibBoolean.IsTrue(value) => true,
+            [var value] when CibBoolean.IsFalse(value) => false,
             _ => null,
         };
     }
@@ -183,9 +182,6 @@ internal static partial class FenceConfig
 
     private static IEnumerable<string> AllOf(CibResource device, params string[] names) =>
         names.SelectMany(device.Parameters.All);
-
-    [GeneratedRegex(@"^\s*[+-]?((?<zero>0+)|\d+)\s*[a-z]*\s*$")]
-    private static partial Regex Interval();
 }
 
 /// <summary>

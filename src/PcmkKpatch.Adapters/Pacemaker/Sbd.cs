@@ -17,7 +17,7 @@ internal static class Sbd
     public static SbdSettings ReadSettings()
     {
         var file = s_files.FirstOrDefault(File.Exists) ?? throw new ToolFailedException(s_files[0], null, "is missing");
-        return new SbdSettings(name => Files.ReadIfThere(file, path => Files.ReadVariable(path, name) ?? ""));
+        return new SbdSettings(name => Files.ReadVariable(file, name));
     }
 
     /// <summary>The watchdog's timeout in force.</summary>

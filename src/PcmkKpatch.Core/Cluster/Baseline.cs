@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Serialization;
 
 namespace PcmkKpatch.Core.Cluster;
@@ -33,7 +32,6 @@ public sealed record ResourceLevel(int Active, int Promoted, bool Healthy, IRead
 /// </summary>
 public static class Baseline
 {
-    private const int Infinity = 1_000_000;
 
     /// <summary>
     /// The level of every resource, by its id. This program's own agent does not count: you may remove it from another
@@ -119,14 +117,8 @@ public static class Baseline
     private static bool IsRedis(ResourceView resource) => resource.Agent.EndsWith(":redis", StringComparison.Ordinal);
 
     // Agents set it with crm_master or crm_attribute --promotion. Without a score the instance cannot be promoted.
-    private static int ScoreOf(string resource, NodeView? node)
-    {
-        var text = node?[$"master-{resource}"];
-        if (text is "INFINITY" or "+INFINITY")
-            return Infinity;
-        var isNumber = int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var score);
-        return isNumber ? score : -Infinity;
-    }
+    private static int ScoreOf(string resource, NodeView? node) =>
+        CibScore.Read(node?[$"master-{resource}"]) ?? -CibScore.Infinity;
 
     // On more than two nodes, ocf:heartbeat:pgsql gives most replicas the lowest score, whether they have caught up or
     // not. But it also publishes the state of their replication: control_slave_status() in heartbeat/pgsql of

@@ -243,6 +243,20 @@ public sealed record Standby(string? Transient, string? Permanent)
     public bool IsPrevented => Transient is not null && !IsOn;
 }
 
+/// <summary>A score in the CIB, as Pacemaker reads it (char2score).</summary>
+public static class CibScore
+{
+    public const int Infinity = 1_000_000;
+
+    /// <summary>Null if it is no score.</summary>
+    public static int? Read(string? value) => value?.ToUpperInvariant() switch
+    {
+        "INFINITY" or "+INFINITY" => Infinity,
+        "-INFINITY" => -Infinity,
+        _ => long.TryParse(value, out var score) ? (int)Math.Clamp(score, -Infinity, Infinity) : null,
+    };
+}
+
 /// <summary>A boolean in the CIB, as Pacemaker reads it (crm_str_to_boolean).</summary>
 public static class CibBoolean
 {

@@ -149,7 +149,9 @@ public sealed record LossTimes
         var timeout = Longest([.. timeouts.DefaultIfEmpty(DefaultTimeout)]);
         if (!timeout.IsKnown(out var longestTimeout, out _))
             return timeout;
-        var singleDelays = delays.SelectMany(text => text.Split(';', ' ', ',')).Select(part => part.Split(':')[^1]);
+        var singleDelays = delays
+            .SelectMany(text => text.Contains(':', StringComparison.Ordinal) ? text.Split(';', ' ', '\t', ',') : [text])
+            .Select(part => part.Split(':')[^1]);
         var delay = Longest([.. singleDelays.Where(text => text.Length > 0)]);
         return delay.IsKnown(out var longestDelay, out _) ? Fact.Known(longestDelay + longestTimeout) : delay;
     }

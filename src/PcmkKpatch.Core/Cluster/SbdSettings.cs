@@ -9,14 +9,16 @@ public sealed record SbdHeader(TimeSpan Watchdog, TimeSpan MessageWait);
 /// <param name="variable">Returns a variable of sbd's configuration file, or null.</param>
 public sealed class SbdSettings(Func<string, string?> variable)
 {
+    // The letters of the options that have a value.
+    private const string WithValue = "CFISdnprstw12345";
     private static readonly TimeSpan s_defaultWatchdog = TimeSpan.FromSeconds(5);
 
-    private readonly string[] _options =
-        (variable("SBD_OPTS") ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+    private readonly ILookup<char, string> _options = ReadOptions(variable("SBD_OPTS") ?? "")
+        .ToLookup(option => option.Letter, option => option.Value);
 
     /// <summary>Its shared disks. Those among the options replace the others.</summary>
-    public IReadOnlyList<string> Disks => FindOption("-d") is { Count: > 0 } disks
-        ? disks
+    public IReadOnlyList<string> Disks => _options.Contains('d')
+        ? [.. _options['d']]
         : (variable("SBD_DEVICE") ?? "")
             .Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
@@ -24,7 +26,7 @@ public sealed class SbdSettings(Func<string, string?> variable)
     /// Only the cluster keeps the watchdog from resetting the node: there is no disk, or the option -z ranks the
     /// cluster above it.
     /// </summary>
-    public bool NeedsCluster => Disks.Count == 0 || _options.Contains("-z");
+    public bool NeedsCluster => Disks.Count == 0 || _options.Contains('z');
 
     /// <summary>The watchdog's timeout in force. A disk overrides every setting.</summary>
     /// <exception cref="FormatException">The setting is no time.</exception>
@@ -32,7 +34,7 @@ public sealed class SbdSettings(Func<string, string?> variable)
     {
         if (Disks.Count > 0)
             return readHeader().Watchdog;
-        var text = FindOption("-1") is [.., var option] ? option : variable("SBD_WATCHDOG_TIMEOUT");
+        var text = _options['1'].LastOrDefault() ?? variable("SBD_WATCHDOG_TIMEOUT")?.Trim();
         return string.IsNullOrEmpty(text) ? s_defaultWatchdog : Parse("SBD_WATCHDOG_TIMEOUT", text);
     }
 
@@ -40,7 +42,7 @@ public sealed class SbdSettings(Func<string, string?> variable)
     /// <exception cref="FormatException">A setting is no time.</exception>
     public TimeSpan FindStartDelay(Func<SbdHeader> readHeader)
     {
-        var text = variable("SBD_DELAY_START");
+        var text = variable("SBD_DELAY_START")?.Trim();
         if (string.IsNullOrEmpty(text) || CibBoolean.IsFalse(text))
             return TimeSpan.Zero;
         if (!CibBoolean.IsTrue(text))
@@ -48,14 +50,30 @@ public sealed class SbdSettings(Func<string, string?> variable)
         return Disks.Count > 0 ? readHeader().MessageWait : 2 * FindWatchdog(readHeader);
     }
 
-    private static TimeSpan Parse(string name, string text) => TimeText.ParseDuration(text, TimeSpan.FromDays(30))
-        ?? throw new FormatException($"{name}={text} is not a time");
+    private static TimeSpan Parse(string name, string text) =>
+        TimeText.ParseDuration(text, TimeSpan.FromDays(30)) is { } time
+            ? TimeSpan.FromSeconds((long)time.TotalSeconds)
+            : throw new FormatException($"{name}={text} is not a time");
 
-    // The value follows the option, with or without a space.
-    private List<string> FindOption(string option) =>
-    [
-        .. _options.Index().Where(word => word.Item.StartsWith(option, StringComparison.Ordinal))
-            .Select(word => word.Item == option ? _options.ElementAtOrDefault(word.Index + 1) : word.Item[2..])
-            .OfType<string>(),
-    ];
+    // As getopt(3): letters may share one hyphen, and a value follows its letter with or without a space.
+    private static IEnumerable<(char Letter, string Value)> ReadOptions(string text)
+    {
+        var words = new Queue<string>(text.Split([' ', '\t', '\n', '"', '\''], StringSplitOptions.RemoveEmptyEntries));
+        while (words.TryDequeue(out var word))
+        {
+            for (var at = 1; word[0] == '-' && at < word.Length; at++)
+            {
+                if (!WithValue.Contains(word[at], StringComparison.Ordinal))
+                {
+                    yield return (word[at], "");
+                    continue;
+                }
+
+                var value = word[(at + 1)..];
+                if (value.Length > 0 || words.TryDequeue(out value))
+                    yield return (word[at], value);
+                break;
+            }
+        }
+    }
 }

@@ -43,13 +43,17 @@ public sealed partial class TypedTime
     /// </summary>
     public static DateTimeOffset? Future(string text, DateTimeOffset now, TimeZoneInfo zone, out string? error)
     {
-        var typed = new TypedTime(now, zone, 1).Read(text, out error);
+        var typed = Read(text, now, zone, out error);
         if (typed <= now)
             error = $"{AdminText.Quote(text)} is in the past; write a later time, for example {Examples}";
         else if (typed > now.AddYears(MostYears))
             error = $"{AdminText.Quote(text)} is too far away; leave it out for a hold without an end";
         return error is null ? RoundUp(typed!.Value) : null;
     }
+
+    /// <summary>Reads any moment. A duration counts from now on.</summary>
+    public static DateTimeOffset? Read(string text, DateTimeOffset now, TimeZoneInfo zone, out string? error) =>
+        new TypedTime(now, zone, 1).Read(text, out error);
 
     // The end is shown to the minute. The hold must not expire before the minute that is shown.
     private static DateTimeOffset RoundUp(DateTimeOffset moment)

@@ -13,6 +13,8 @@ public sealed class SbdSettingsTests
     [TestCase("SBD_WATCHDOG_TIMEOUT=30|SBD_DEVICE=/dev/a; /dev/b|SBD_DELAY_START=yes", 60, 130, false)]
     [TestCase("SBD_OPTS=-d/dev/a|SBD_DELAY_START=2min", 60, 120, false)]
     [TestCase("SBD_DEVICE=/dev/a|SBD_OPTS=-z|SBD_DELAY_START=71", 60, 71, true)]
+    [TestCase("SBD_OPTS=-vd '/dev/a'\t-Pz -n zebra -1|SBD_DELAY_START= 1 Min ", 60, 60, true)]
+    [TestCase("SBD_DEVICE=/dev/a|SBD_OPTS=-nz|SBD_DELAY_START=2500ms", 60, 2, false)]
     public void the_times_are_those_that_sbd_uses(string file, int watchdog, int delay, bool needsCluster)
     {
         var settings = Settings(file);

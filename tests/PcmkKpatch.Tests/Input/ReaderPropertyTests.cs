@@ -100,6 +100,20 @@ public sealed class ReaderPropertyTests
                 && Parameters.Respell("window", plain) == plain;
         });
 
+    [Test]
+    public void an_attribute_is_plain_ascii_and_keeps_what_can_be_seen() => ForAll(s_text, text =>
+    {
+        const string Start = "Größe \U0001f525 C:\\users ";
+        var attribute = PlainText.ToAscii(Start + text);
+        return attribute.All(sign => sign is >= ' ' and <= '~')
+            && PlainText.FromAscii(attribute) == Start + PlainText.Clean(text, text.Length);
+    });
+
+    [Test]
+    public void any_text_can_be_an_environment_file() => ForAll(Gen.String[Gen.Char["A= \"'\\\r\n"], 0, 12], text =>
+        EnvironmentFile.Find($"B = 1 \n{text}", "B") == "1"
+        && !(EnvironmentFile.Find(text, "A")?.Length > text.Length));
+
     // The seed of Sample() only fixes its first value. So draw all of them here.
     private static void ForAll<T>(Gen<T> values, Func<T, bool> holds)
     {

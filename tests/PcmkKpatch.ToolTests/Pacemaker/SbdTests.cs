@@ -35,9 +35,17 @@ internal sealed class SbdTests
     private const string Disks = "SBD_DEVICE=\"/dev/gone;/dev/loop0\"\n";
 
     [TestCase("SBD_WATCHDOG_TIMEOUT=15\n", 15)]
+    [TestCase(" SBD_WATCHDOG_TIMEOUT = '30 S' \r\n", 30)]
+    [TestCase("export SBD_WATCHDOG_TIMEOUT=30\n", 5)]
     [TestCase(Disks + "SBD_WATCHDOG_TIMEOUT=15\n", 60)]
     public void a_disk_decides_the_timeout_of_the_watchdog(string file, int seconds) =>
         With(file, () => Assert.That(Sbd.ReadWatchdog().TotalSeconds, Is.EqualTo(seconds)));
+
+    [TestCase("PCMK_node_start_state = Online\n", "online")]
+    [TestCase("PCMK_node_start_state=standby\nPCMK_node_start_state=\"DEFAULT\"\n", "default")]
+    [TestCase("PCMK_node_start_state=\n", "default")]
+    public void pacemaker_also_gets_its_start_state_from_the_file_of_sbd(string file, string state) =>
+        With(file, () => Assert.That(PacemakerSettings.ReadStartState(), Is.EqualTo(state)));
 
     [Test]
     public void without_a_readable_disk_the_timeout_is_unknown() =>
