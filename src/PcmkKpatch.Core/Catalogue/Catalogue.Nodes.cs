@@ -152,8 +152,7 @@ public static partial class Catalogue
     public static readonly IssueKind KernelPatchNotInstalled = new(
         "kernel.patch-not-installed",
         "a live patch for {kernel} is available, but none is installed",
-        "first hold all nodes: pcmk-kpatch hold --all. Then install the patch on every node. The command does not load "
-            + "it. At the end: pcmk-kpatch hold --clear --all")
+        "install the patch on every node")
     { Command = InstallPatch, Severity = Severity.Note };
 
     public static readonly IssueKind KernelPatchesUnknown = new(

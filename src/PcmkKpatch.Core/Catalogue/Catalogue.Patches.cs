@@ -2,11 +2,10 @@ namespace PcmkKpatch.Core;
 
 public static partial class Catalogue
 {
-    // Without its scriptlets, the package does not load the patch at once, on a node with active resources.
-    internal const string InstallPatch =
-        "dnf --setopt=tsflags=noscripts install --best --disableexcludes=all \"kpatch-patch = $(uname -r)\"";
+    // You may have excluded live patches from updates.
+    internal const string InstallPatch = "dnf install --best --disableexcludes=all \"kpatch-patch = $(uname -r)\"";
 
-    private const string ReinstallPackage = "dnf --setopt=tsflags=noscripts reinstall --disableexcludes=all";
+    private const string ReinstallPackage = "dnf reinstall --disableexcludes=all";
 
     private const string OnRhel = " (RHEL: " + InstallPatch + ")";
 

@@ -316,7 +316,7 @@ public static partial class Catalogue
     public static readonly IssueKind RebootWithoutPatch = new(
         "reboot.without-patch",
         "{node} would return from its reboot into {kernel} without a live patch: {reason}",
-        "if there is one, install it before the reboot: dnf --setopt=tsflags=noscripts install --disableexcludes=all "
+        "if there is one, install it before the reboot: dnf install --disableexcludes=all "
             + "\"kpatch-patch = {kernel}\". Otherwise {node} is drained again for it")
     { IsSettable = true, Level = GateLevel.Warn };
 

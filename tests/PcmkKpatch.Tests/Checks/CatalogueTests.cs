@@ -56,9 +56,9 @@ public sealed class CatalogueTests
     public void a_patch_is_installed_with_the_same_command_everywhere(string file, string prompt) => Assert.That(
         Sources.Text(file), Does.Contain($"{prompt}{Catalogue.KernelPatchNotInstalled.Command}\n"));
 
-    // With its scriptlets, the package loads the patch at once, without a drain.
+    // dnf may install its kernel too, and that cannot boot without its scriptlets.
     [Test]
-    public void a_remedy_that_installs_a_patch_leaves_out_the_scriptlets()
+    public void a_remedy_that_installs_a_patch_runs_the_scriptlets()
     {
         string[] orders = ["install the patch", "install a newer ", "install its package"];
         var installing = Catalogue.All
@@ -66,7 +66,7 @@ public sealed class CatalogueTests
             .Where(remedy => orders.Any(order => remedy.Contains(order, StringComparison.Ordinal)))
             .ToList();
 
-        Assert.That(installing, Has.Count.GreaterThan(5).And.All.Contain("tsflags=noscripts"));
+        Assert.That(installing, Has.Count.GreaterThan(5).And.None.Contain("tsflags=noscripts"));
     }
 
     [Test]

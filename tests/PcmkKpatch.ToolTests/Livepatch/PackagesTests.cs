@@ -294,7 +294,7 @@ internal sealed class PackagesTests
     {
         File.Delete(Rpms.PathOf(10));
         var refusal = Refused(node.Packages.Newest(Rpms.Kernel));
-        const string Reinstall = "dnf --setopt=tsflags=noscripts reinstall --disableexcludes=all ";
+        const string Reinstall = "dnf reinstall --disableexcludes=all ";
         Assert.That((refusal.Id, refusal.Remedy), Is.EqualTo(("patch.gone", Reinstall + Rpms.NameOf(Ten))));
     });
 
