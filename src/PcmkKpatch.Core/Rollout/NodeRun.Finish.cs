@@ -277,7 +277,7 @@ public sealed partial class NodeRun
                 run, s_idlePoll, NodeState.JoinRemedy($"parked: {NodeState.Outage}", whatHelps));
         }
 
-        var whatToDo = Catalogue.TokenParked.With(run.Node, Now.Wall, reason).Remedy;
+        var whatToDo = ParkedAdvice.Find(run.Node, reason);
         return StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy($"parked: {reason}", whatToDo));
     }
 
