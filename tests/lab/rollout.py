@@ -64,12 +64,16 @@ class Rollout:
 
     def install_patch(self, nodes=None, **how):
         """Installs a patch on the nodes that is newer than all earlier ones."""
-        if nodes and self.token() == "free":
-            # Otherwise the first node waits half an hour until the others have the patch, too.
-            self.lab.on(self.lab.running()[0], ["cibadmin", "--modify", "--xpath", TOKEN_PATH, "--xml-text",
-                                                f'<nvpair id="pcmk-kpatch-token" value="free next=node{nodes[0]}"/>'])
+        if nodes:
+            self.name_next(nodes[0])
         self.module = self.lab.module(f"kpatch-5_14_0-362_8_1-1-{self.next_number()}.ko", nodes=nodes, **how)
         return self.module
+
+    def name_next(self, index: int) -> None:
+        """Lets that node begin the next rollout. Otherwise it waits half an hour until the others have the patch, too."""
+        if self.token() == "free":
+            self.lab.on(self.lab.running()[0], ["cibadmin", "--modify", "--xpath", TOKEN_PATH, "--xml-text",
+                                                f'<nvpair id="pcmk-kpatch-token" value="free next=node{index}"/>'])
 
     def next_number(self) -> int:
         """A release number for a patch that is newer than all earlier ones."""

@@ -110,6 +110,8 @@ class KernelRollout(Rollout):
         """Installs this patch on the nodes, and removes all others."""
         name = self.inside[1].modules.name(what)
         self.module = SimpleNamespace(name=name, file_name=self.inside[1].modules.file(what).name)
+        if nodes:
+            self.name_next(nodes[0])
         for index in nodes or self.nodes:
             self.inside[index].install(what)
 

@@ -25,15 +25,16 @@ internal static class LateNodes
         // the future is from before the clock was set back.
         if (late.Count == 0 || on.Ports.Packages.ReadArrival(patch) is not { } arrival || arrival > on.Now.Wall)
             return null;
+        // This node has tried it already, and the run failed.
+        if (on.Ports.Journal.ReadLast()?.Ended > arrival)
+            return null;
         var end = arrival + s_longestWait;
         return on.Now.Wall < end ? Catalogue.FleetPatchAwaited.With(late, TimeText.Utc(end)) : null;
     }
 
     // Only the first node waits. Otherwise each one would add its own half hour.
     private static bool HasRolloutBegun(Preflight on, PatchModule patch) =>
-        on.Token?.Next == on.Node
-        || on.Cluster.Nodes.Any(node => HasThisOrNewer(node, patch))
-        || on.Ports.Journal.ReadLast()?.Patch?.IsBuild(patch.BuildId) == true;
+        on.Token?.Next == on.Node || on.Cluster.Nodes.Any(node => HasThisOrNewer(node, patch));
 
     private static bool HasThisOrNewer(NodeView node, PatchModule patch) =>
         node.IsMember && node.Published(AttributeNames.Kernel) == patch.Release

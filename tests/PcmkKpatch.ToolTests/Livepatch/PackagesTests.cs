@@ -289,6 +289,20 @@ internal sealed class PackagesTests
         Assert.That(((PatchChoice.Found)SysKernel.Open(module.Path)).Module.BuildId, Is.EqualTo(module.BuildId));
     });
 
+    // rpm gives a file the time of its build.
+    [Test]
+    public void a_patch_arrives_when_it_is_downloaded_or_installed() => PackageNode.Run([], [Ten], node =>
+    {
+        var before = DateTimeOffset.UtcNow.AddSeconds(-2);
+        var offered = Found(node.Packages.Newest(Rpms.Kernel));
+        Assert.That(node.Packages.ReadArrival(offered), Is.GreaterThan(before));
+
+        Assert.That(node.Packages.Install(offered.Package!), Is.Null);
+        File.SetLastWriteTimeUtc(offered.Path, DateTime.UnixEpoch);
+        Assert.That(node.Packages.ReadArrival(offered), Is.GreaterThan(before));
+        Assert.That(node.Packages.ReadArrival(offered with { Path = "/missing.ko", Package = null }), Is.Null);
+    });
+
     [Test]
     public void an_installed_package_without_its_module_is_reported() => PackageNode.Run([Ten], [Ten], node =>
     {
