@@ -123,6 +123,15 @@ def test_a_new_patch_is_left_to_the_rollout_and_the_old_one_stays_for_the_boot(r
     assert root.state() == ([10], [9]), "kpatch works by hand"
 
 
+def test_a_patch_from_dnf_automatic_is_left_to_the_rollout(root):
+    root.write("etc/dnf/vars/releasever", "9\n")
+    root.write("etc/yum.repos.d/patches.repo", "[patches]\nname=patches\nbaseurl=file:///repo/patches\ngpgcheck=0\n")
+    root.write("automatic.conf", "[commands]\napply_updates=yes\nnetwork_online_timeout=0\n[emitters]\nemit_via=stdio\n")
+    # Debian has its module, but not the command.
+    root.type("python3 -c 'import sys, dnf.automatic.main as m; sys.exit(m.main([\"/automatic.conf\"]))'")
+    assert root.state() == ([], [9]) and f"{NAME}-1-10." in root.type("rpm -qa")
+
+
 @pytest.mark.parametrize("case", ["no cluster", "no resource", "avoided"])
 def test_without_our_agent_the_package_behaves_as_always(root, case):
     root.define(agent="other" if case == "no resource" else "kpatch", avoids=socket.gethostname() if case == "avoided" else "")
