@@ -279,10 +279,15 @@ internal static class CibAdmin
     }
 
     /// <summary>Writes a value if there is none.</summary>
-    public static bool Create(CibValue value) =>
-        // "--create" fails if our property set exists, and then every node logs an error. It may exist by now.
-        (!Has($"{SetPath}]") && TryPut([value], AlreadyExists, "--create", "-o", "crm_config"))
-        || TryPut([value], NoSuchObject, "--modify", "--xpath", $"{SetPath} and not(nvpair[@id='{value.Id}'])]");
+    public static bool Create(CibValue value)
+    {
+        bool Add() =>
+            TryPut([value], NoSuchObject, "--modify", "--xpath", $"{SetPath} and not(nvpair[@id='{value.Id}'])]");
+        // If our property set exists, "--create" fails, and every node logs an error.
+        bool CreateSet() => !Has($"{SetPath}]") && TryPut([value], AlreadyExists, "--create", "-o", "crm_config");
+        // Another node may have created the set meanwhile.
+        return Add() || CreateSet() || Add();
+    }
 
     /// <summary>
     /// Changes the token's text if it is still the old one, and puts the history beside it in the same change. Null
