@@ -37,7 +37,7 @@ public static partial class Catalogue
         "drain.forecast-busy",
         "the cluster still has work to do before a node can be put in standby: {actions}",
         "wait until it is done; see: crm_simulate --live-check")
-    { IsNormal = true };
+    { IsNormal = true, ShortensLists = true };
 
     public static readonly IssueKind DrainForecastUnknown = new(
         "drain.forecast-unknown",
@@ -81,6 +81,15 @@ public static partial class Catalogue
         "find the cause, then run: pcs resource cleanup {resource}")
     { IsSettable = true, Level = GateLevel.Warn };
 
+    public static readonly IssueKind DrainStopTimeout = new(
+        "drain.stop-timeout",
+        "the stop of {resources} may take up to {time}, but a drain is taken back after {limit} (drain_timeout)")
+    {
+        Command = "pcs resource update kpatch drain_timeout={minutes}min",
+        Severity = Severity.Warning,
+        Level = GateLevel.Warn,
+    };
+
     public static readonly IssueKind DrainUnknown = new(
         "drain.unknown", "it is unknown whether every resource can move away: {reason}", "see: crm_mon");
 
@@ -93,7 +102,8 @@ public static partial class Catalogue
         "drain.standby", "{node} is not in standby yet", "wait");
 
     public static readonly IssueKind DrainActive = new(
-        "drain.active", "still active here: {resources}", "wait; crm_mon shows what is stopping");
+        "drain.active", "still active here: {resources}", "wait; crm_mon shows what is stopping")
+    { ShortensLists = true };
 
     public static readonly IssueKind DrainClusterBusy = new(
         "drain.cluster-busy", "the cluster is still moving resources", "wait");

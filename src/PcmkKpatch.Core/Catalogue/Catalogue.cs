@@ -300,7 +300,7 @@ public static partial class Catalogue
 
     public static readonly IssueKind RebootStartState = new(
         "reboot.start-state",
-        "PCMK_node_start_state={state} on {node} would end the standby when the node joins, before it was checked",
+        "on {node}, PCMK_node_start_state={state} would end the standby when the node joins, before it was checked",
         "remove the line from /etc/sysconfig/pacemaker (Debian: /etc/default/pacemaker)")
     { ActionRequired = true };
 

@@ -86,14 +86,15 @@ public sealed record IssueKind(string Id, string Why, string Remedy = "")
     /// <summary>Another node reports it already.</summary>
     public bool IsReportedElsewhere { get; init; }
 
+    /// <summary>Of a long list, only the first are named. You need not know the others in order to act.</summary>
+    public bool ShortensLists { get; init; }
+
     /// <summary>The words in braces, in the order in which they first appear.</summary>
     public IReadOnlyList<string> Placeholders =>
         [.. (Why + Remedy + Command).Split('{').Skip(1).Select(part => part.Split('}')[0]).Distinct()];
 
     /// <summary>The issue with its words filled in.</summary>
-    /// <param name="values">
-    /// One value for each of <see cref="Placeholders"/>. Of a long list, only the first are shown.
-    /// </param>
+    /// <param name="values">One value for each of <see cref="Placeholders"/>.</param>
     public Issue With(params object[] values)
     {
         var names = Placeholders;
@@ -114,11 +115,12 @@ public sealed record IssueKind(string Id, string Why, string Remedy = "")
         };
     }
 
-    private static string Show(object value) => value switch
+    private string Show(object value) => value switch
     {
         string text => text,
         TimeSpan time => $"{time.TotalSeconds:0.##} s",
-        IEnumerable<object> list when list.Count() > MostListed => string.Join(", ", list.Take(MostListed)) + " …",
+        IEnumerable<object> list when ShortensLists && list.Count() > MostListed =>
+            string.Join(", ", list.Take(MostListed)) + " …",
         IEnumerable<object> list => string.Join(", ", list),
         _ => value.ToString()!,
     };

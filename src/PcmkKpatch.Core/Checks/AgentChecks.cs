@@ -3,6 +3,8 @@ namespace PcmkKpatch.Core.Checks;
 /// <summary>Is this agent configured once, as an anonymous clone that runs on every node, without doing harm?</summary>
 public static class AgentChecks
 {
+    private const int ManyFailures = 100;
+
     /// <param name="config">The configuration in the CIB.</param>
     /// <param name="view">The cluster. Null if it could not be read.</param>
     public static IEnumerable<Issue> Check(Fact<ClusterConfig> config, ClusterView? view)
@@ -132,13 +134,14 @@ public static class AgentChecks
     {
         var threshold = agent.Meta.GetValueOrDefault("migration-threshold")?.Value;
         var text = agent.Meta.GetValueOrDefault("failure-timeout")?.Value ?? "0";
-        if (TimeText.ParseDuration(text, TimeSpan.FromDays(30)) is not { } timeout)
+        if (Durations.ReadIntervalAsPacemaker(text) is not { } timeout)
             return Catalogue.AgentUnknown.With($"failure-timeout={text} is not a time");
         if (timeout == TimeSpan.Zero)
         {
-            return threshold is null or "INFINITY" or "+INFINITY" or "1000000" or "0"
-                ? null
-                : Catalogue.AgentMigrationThreshold.With(threshold, agent.Id);
+            // Guides for SAP set 5000 as the default of all resources, which means never.
+            var isNever = threshold?.TrimStart('+').ToUpperInvariant() is null or "INFINITY"
+                || (long.TryParse(threshold, out var failures) && failures is 0 or >= ManyFailures);
+            return isNever ? null : Catalogue.AgentMigrationThreshold.With(threshold!, agent.Id);
         }
 
         return timeout < TimeSpan.FromMinutes(1) ? Catalogue.AgentFailureTimeout.With(text, agent.Id) : null;
@@ -196,7 +199,7 @@ internal static class OperationChecks
                 + $"interval={Write(Metadata.Interval)} timeout={Write(needed)}";
         }
 
-        var interval = IsGood(Parse(operation.Interval)) ? operation.Interval : Write(Metadata.Interval);
+        var interval = IsGood(ParseInterval(operation.Interval)) ? operation.Interval : Write(Metadata.Interval);
         var onFail = IsHarmful(operation.Name, operation.OnFail) ? "" : operation.OnFail;
         var isDefaultHarmful = IsHarmful(operation.Name, defaults.GetValueOrDefault("on-fail", ""));
         var corrected = operation with
@@ -213,7 +216,7 @@ internal static class OperationChecks
     {
         if (operation.Name != Monitor)
             yield break;
-        var interval = Parse(operation.Interval);
+        var interval = ParseInterval(operation.Interval);
         if (!operation.Enabled || interval == TimeSpan.Zero)
             yield return Catalogue.AgentNoMonitor.With(agent.Id, command);
         else if (interval is null)
@@ -246,9 +249,13 @@ internal static class OperationChecks
     }
 
     // A stop that fails fences the node anyway, and this agent's stop never fails.
-    private static bool IsHarmful(string operation, string onFail) => operation != "stop" && s_harmful.Contains(onFail);
+    private static bool IsHarmful(string operation, string onFail) =>
+        operation != "stop" && s_harmful.Contains(onFail, StringComparer.OrdinalIgnoreCase);
 
     private static bool IsGood(TimeSpan? interval) => interval >= s_shortestInterval && interval <= s_longestInterval;
+
+    private static TimeSpan? ParseInterval(string text) =>
+        text.Length == 0 ? TimeSpan.Zero : Durations.ReadIntervalAsPacemaker(text);
 
     private static TimeSpan? Parse(string text) =>
         text.Length == 0 ? TimeSpan.Zero : TimeText.ParseDuration(text, TimeSpan.FromDays(30));

@@ -34,9 +34,10 @@ public static class ImpactChecks
     /// <param name="mayStop">The ids of resources that may stay stopped meanwhile.</param>
     public static IEnumerable<Issue> CheckOthers(string node, ClusterView view, IReadOnlyCollection<string> mayStop)
     {
+        var allowed = ResourceNames.Resolve(mayStop, view);
         var mustMove = view.Resources
             .Where(resource => resource.Nodes.Contains(node) && !resource.IsOurs && !resource.IsFenceDevice)
-            .Any(resource => !new Outage(resource.Bundle ?? resource.Id).IsAllowedBy(mayStop));
+            .Any(resource => !new Outage(resource.Bundle ?? resource.Id).IsAllowedBy(allowed));
         var others = view.Nodes.Where(other => other.IsMember && other.Name != node).ToList();
         // crm_mon also shows a node that is joining as in standby.
         var areAllInStandby = others.TrueForAll(other => other is { Standby: true, Pending: false });

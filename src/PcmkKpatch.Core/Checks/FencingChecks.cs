@@ -11,7 +11,8 @@ public static class FencingChecks
 
     public static IEnumerable<Issue> Check(FencingView view, DateTimeOffset now)
     {
-        foreach (var reason in view.Unknown.Count > 0 ? view.Unknown : FindGaps(view))
+        // Several questions go to the same tool, so the first failure stands for all.
+        foreach (var reason in view.Unknown.Count > 0 ? view.Unknown.Take(1) : FindGaps(view))
             yield return Catalogue.FencingUnknown.With(view.Node, reason);
         if (view.Enabled == false)
         {
@@ -49,10 +50,9 @@ public static class FencingChecks
         }
 
         // A device that is known to be able, but has failed, must not be hidden behind another one.
-        var possible = suitable.Count > 0
-            ? null
-            : levels.Find(level => level.TrueForAll(device => device is { CanFence: not false, Works: true }));
-        if (possible?.Find(device => device.CanFence is null) is { } candidate)
+        var candidate = levels.Find(level => level.TrueForAll(device => device is { CanFence: not false, Works: true }))
+            ?.Find(device => device.CanFence is null);
+        if (candidate is not null && suitable.Count == 0)
         {
             var reason = $"{candidate.Id} does not name its nodes. To name them: "
                 + $"pcs stonith update {candidate.Id} pcmk_host_list=…";
@@ -69,9 +69,19 @@ public static class FencingChecks
         else
         {
             var failed = suitable.SelectMany(level => level).Where(device => !device.Works).Select(device => device.Id);
-            yield return Catalogue.FencingDeviceFailed.With(view.Node, failed.Distinct());
+            var issue = Catalogue.FencingDeviceFailed.With(view.Node, failed.Distinct());
+            yield return candidate is null ? issue : WithCandidate(issue, candidate.Id, view.Node);
         }
     }
+
+    // With a device for each node, this node's fencer only has the devices for the others. If those do not name their
+    // nodes, it may take them for its own.
+    private static Issue WithCandidate(Issue failed, string device, string node) => failed with
+    {
+        Why = $"{device} does not name its nodes (pcmk_host_list). Without it, {failed.Why}",
+        Remedy = $"if {device} fences {node}: pcs stonith update {device} pcmk_host_list={node}. Name the nodes of the "
+            + $"other devices, too. Otherwise {failed.Remedy}",
+    };
 
     // A level may name a device that does not exist.
     private static FenceDevice Find(string id, IReadOnlyList<FenceDevice> devices) =>

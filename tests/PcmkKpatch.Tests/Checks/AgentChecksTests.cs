@@ -94,6 +94,7 @@ public sealed class AgentChecksTests
         "warning agent.migration-threshold",
         "pcs resource meta kpatch failure-timeout=10min")]
     [TestCase("migration-threshold", "INFINITY", "kpatch", null, null)]
+    [TestCase("migration-threshold", "5000", "", null, null)]
     [TestCase(
         "failure-timeout",
         "10s",
@@ -101,7 +102,7 @@ public sealed class AgentChecksTests
         "warning agent.failure-timeout",
         "pcs resource meta kpatch failure-timeout=10min")]
     [TestCase("failure-timeout", "10min", "kpatch", null, null)]
-    [TestCase("failure-timeout", "PT10M", "kpatch", "warning agent.unknown", null)]
+    [TestCase("failure-timeout", "10 days", "kpatch", "warning agent.unknown", null)]
     public void harmful_meta_attributes_are_reported(
         string name, string value, string owner, string? expected, string? command)
     {
@@ -182,7 +183,7 @@ public sealed class AgentChecksTests
     [TestCase("5min", null)]
     [TestCase("1h", "warning agent.interval-long")]
     [TestCase("1s", "warning agent.interval-short")]
-    [TestCase("PT30S", "warning agent.operation-unknown")]
+    [TestCase("often", "warning agent.operation-unknown")]
     [TestCase("0", "error agent.no-monitor")]
     public void the_monitor_needs_an_interval(string interval, string? expected) =>
         Check(Monitor(o => o with { Interval = interval })).Expect(expected);

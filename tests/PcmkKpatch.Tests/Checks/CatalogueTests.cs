@@ -78,11 +78,17 @@ public sealed class CatalogueTests
         Assert.That((issue.Why, issue.Remedy, issue.Command), Is.EqualTo(("node1 is down", "see docs", "start node1")));
     }
 
-    [Test]
-    public void a_long_list_is_shortened() =>
+    [TestCase(true, "n1, n2, n3, n4 …")]
+    [TestCase(false, "n1, n2, n3, n4, n5, n6")]
+    public void a_long_list_is_only_shortened_if_the_issue_allows_that(bool shortens, string why) =>
         Assert.That(
-            new IssueKind("a.b", "{nodes}").With(Enumerable.Range(1, 9).Select(i => $"n{i}").ToList()).Why,
-            Is.EqualTo("n1, n2, n3, n4 …"));
+            new IssueKind("a.b", "{nodes}") { ShortensLists = shortens }
+                .With(Enumerable.Range(1, 6).Select(i => $"n{i}").ToList()).Why,
+            Is.EqualTo(why));
+
+    [Test]
+    public void the_start_state_is_not_taken_for_the_node() =>
+        Assert.That(Catalogue.RebootStartState.With("node1", "online").Why, Does.Contain("start_state=online"));
 
     [Test]
     public void a_missing_value_is_a_programming_error() =>

@@ -82,6 +82,17 @@ public sealed class FencingChecksTests
         });
 
     [Test]
+    public void a_device_for_each_node_must_name_it()
+    {
+        FenceDevice[] devices = [new("ilo-a", CanFence: null, Works: true), new("ilo-b", CanFence: true, Works: false)];
+
+        var issue = Expect(["fencing.device-failed"], s_well with { Devices = devices }).Single();
+
+        Assert.That(issue.Why, Does.StartWith("ilo-a "));
+        Assert.That(issue.Remedy, Does.Contain("pcs stonith update ilo-a pcmk_host_list=a"));
+    }
+
+    [Test]
     public void a_device_with_unknown_targets_is_unknown()
     {
         Expect(["fencing.unknown"], s_well with { Devices = [new("vmware", CanFence: null, Works: true)] });

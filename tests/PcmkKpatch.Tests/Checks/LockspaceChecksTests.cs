@@ -200,7 +200,7 @@ public sealed class LockspaceChecksTests
         Assert.That(refusal.Why, Does.Contain("6.64 s").And.Contain("75 s"));
         var many = new LockspaceView { Lockspaces = ["a", "b", "c", "d", "e"] };
         Assert.That(
-            Check(new FakeStorage { Seen = many }, DrainMode.None).Single().Why, Does.StartWith("a, b, c, d …"));
+            Check(new FakeStorage { Seen = many }, DrainMode.None).Single().Why, Does.StartWith("a, b, c, d, e:"));
     }
 
     [Test]
