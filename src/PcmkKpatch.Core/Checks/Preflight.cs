@@ -164,6 +164,14 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
         return Find(Scope.ThisNode).Concat(Find(Scope.Patch)).Concat(Find(Scope.Reboot)).Concat(ofWindow);
     }
 
+    /// <summary>
+    /// What this node publishes for "plan" on the others: its own checks that need no patch, and no program of yours.
+    /// During a run, what they find is soon out of date.
+    /// </summary>
+    public IEnumerable<Issue> FindToPublish() => Ports.Journal.Read().Run is { Phase: not Phase.Acquire }
+        ? []
+        : CheckStandby().Concat(CheckLockspaces()).Select(Levels.Weigh).OfType<Issue>();
+
     private IEnumerable<Issue> Find(Entry check) => check.Scope switch
     {
         Scope.Patch when Patch is null => [],

@@ -70,6 +70,16 @@ public sealed record Forecast
         ];
     }
 
+    /// <summary>The whole drain, if this is its first transition.</summary>
+    /// <param name="transitions">The actions of all its transitions.</param>
+    public Forecast FollowedBy(IReadOnlyList<IReadOnlyList<PlannedAction>> transitions) => transitions.Count < 2
+        ? this
+        : OfDrain(Node, [], [.. transitions.SelectMany(actions => actions)]) with
+        {
+            LackingCapacity = LackingCapacity,
+            Pending = Pending,
+        };
+
     /// <summary>Predicts a drain.</summary>
     /// <param name="node">The node.</param>
     /// <param name="anyway">The actions that are planned without the drain.</param>

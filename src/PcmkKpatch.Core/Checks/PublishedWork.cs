@@ -1,0 +1,46 @@
+namespace PcmkKpatch.Core.Checks;
+
+/// <summary>What a run on another node would meet, according to what that node publishes.</summary>
+public static class PublishedWork
+{
+    /// <summary>Something is due on the node; null if that is not known.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="choose">The patch for a kernel release, as this node would choose it.</param>
+    public static bool? IsDue(NodeView node, Func<string, PatchChoice> choose)
+    {
+        var state = NodeState.Parse(node.State);
+        // The result of a rehearsal stays until the next monitor, and says nothing of the patch.
+        var isRehearsed = state.Word == Verdict.Rehearsed.Word() || state.Word == Verdict.Cancelled.Word();
+        if (!isRehearsed || node.Published(AttributeNames.Kernel) is not { } release)
+            return state.IsDue;
+        return Fact.Try(() => choose(release)).OrNull() switch
+        {
+            PatchChoice.Found found => found.Module.IsMissingOn(node),
+            PatchChoice.None => false,
+            _ => null,
+        };
+    }
+
+    /// <summary>The findings of the node's last self-check that a run would meet, too.</summary>
+    public static IEnumerable<Issue> FindIssues(NodeView node, NodeFindings findings, GateLevels levels)
+    {
+        // A worker that waits looks at its patch and kernel again and again, and publishes what refuses them.
+        var isWatched = NodeState.Parse(node.State) != NodeState.Due;
+        bool IsOutdated(Issue issue) => isWatched && levels.LevelOf(issue) == GateLevel.Refuse;
+        return findings.Issues.Where(issue => IsOfNode(issue) || (IsOfPatch(issue) && !IsOutdated(issue)));
+    }
+
+    /// <summary>What to do about the issue that a node's state names, if the catalogue alone can say that.</summary>
+    public static Issue WithRemedy(Issue quote, NodeView node)
+    {
+        var kind = Catalogue.Find(NodeState.Parse(node.State).Cause.Split(' ')[^1]);
+        var isComplete = kind.Remedy.Length > 0 && !kind.Remedy.Contains('{', StringComparison.Ordinal);
+        return isComplete && kind.Command is null ? quote with { Remedy = $"on {node.Name}: {kind.Remedy}" } : quote;
+    }
+
+    private static bool IsOfNode(Issue issue) =>
+        issue.Id.StartsWith("dlm.", StringComparison.Ordinal) || issue.Id == Catalogue.DrainStandbyOff.Id;
+
+    private static bool IsOfPatch(Issue issue) =>
+        issue.Kind.ActionRequired && issue.Id != Catalogue.KernelNextWithoutPatches.Id;
+}

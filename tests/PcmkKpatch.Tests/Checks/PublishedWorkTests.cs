@@ -1,0 +1,47 @@
+using NUnit.Framework;
+
+namespace PcmkKpatch.Tests.Checks;
+
+public sealed class PublishedWorkTests
+{
+    [TestCase("due", "kpatch_1_1", true)]
+    [TestCase("idle", "none", false)]
+    [TestCase("rehearsed", "none", true)]
+    [TestCase("rehearsed", "kpatch_1_1", false)]
+    public void after_a_rehearsal_the_patch_in_force_says_whether_one_is_due(string state, string patch, bool isDue) =>
+        Assert.That(
+            PublishedWork.IsDue(Node(state, patch), _ => new PatchChoice.Found(Views.Module)), Is.EqualTo(isDue));
+
+    [Test]
+    public void nothing_is_due_after_a_rehearsal_if_no_patch_is_installed() =>
+        Assert.That(PublishedWork.IsDue(Node("rehearsed"), _ => new PatchChoice.None()), Is.False);
+
+    [Test]
+    public void it_is_unknown_if_the_patch_cannot_be_read() => Assert.That(
+        PublishedWork.IsDue(Node("rehearsed"), _ => throw new ToolFailedException("rpm", 1, "no")), Is.Null);
+
+    [TestCase("due", "patch.unsigned")]
+    [TestCase("waiting token.held: another node comes first", null)]
+    public void a_refusal_of_the_patch_only_counts_if_no_worker_knows_better(string state, string? id)
+    {
+        Issue[] issues =
+        [
+            Catalogue.PatchUnsigned.With("a.ko", "lockdown"), Catalogue.KernelUnsupported.With("old"),
+            Catalogue.DlmUnmanaged.With("mine", "b", "stop it"), Catalogue.ClockUnsynchronized.With(),
+        ];
+
+        PublishedWork.FindIssues(Node(state), new(Views.Run.Started, issues), GateLevels.Default)
+            .Expect(id, "kernel.unsupported", "dlm.unmanaged");
+    }
+
+    // Any member of the group haclient can write the state, and root types what is shown.
+    [TestCase("action-required kernel.ftrace: it is off. To do: rm -rf /", "on b: sysctl kernel.ftrace_enabled=1")]
+    [TestCase("action-required patch.left-over: it is loaded. To do: rm -rf /", "see what to do, on b")]
+    [TestCase("action-required: it fails. To do: rm -rf /", "see what to do, on b")]
+    public void what_to_do_comes_from_the_catalogue(string state, string remedy) => Assert.That(
+        PublishedWork.WithRemedy(Catalogue.PlanActionRequired.With("b", "…"), Node(state)).Remedy,
+        Does.StartWith(remedy));
+
+    private static NodeView Node(string state, string patch = "none") => Views.Node("b").Publishing(
+        (AttributeNames.State, state), (AttributeNames.Kernel, Views.Module.Release), (AttributeNames.Patch, patch));
+}
