@@ -87,3 +87,23 @@ def test_a_node_that_cannot_be_fenced_is_not_drained(rollout):
     finally:
         lab.on(1, ["pcs", "stonith", "enable", "fencing"], timeout=90)
     rollout.wait_done()
+
+
+def test_the_estimate_of_plan_is_within_a_factor_of_one_and_a_half(rollout):
+    lab = rollout.lab
+    rollout.change(soak="15s")
+    try:
+        lab.on(1, ["pcmk-kpatch", "hold", "--all"])
+        rollout.install_patch()
+        lab.wait_until("the patch is due on all nodes", lambda: all(n["due"] for n in plan(rollout)[1]["nodes"]), 60)
+        report = plan(rollout, 2)[1]
+        lab.on(1, ["pcmk-kpatch", "hold", "--clear", "--all"])
+        rollout.wait_token("held")
+        began = time.monotonic()
+        rollout.wait_done()
+        took = time.monotonic() - began
+    finally:
+        rollout.change(soak="1s")
+    print(took, report["estimated_seconds_of_all"])
+    assert report["estimated_from"] == "run"
+    assert 1 / 1.5 < report["estimated_seconds_of_all"] / took < 1.5

@@ -53,3 +53,31 @@ def test_the_advice_of_check_corrects_the_agents_definition(rollout):
     finally:
         lab.on(1, "pcs resource update kpatch op monitor interval=5s timeout=60s", timeout=120)
         lab.wait_until("the agent is started on all nodes again", lambda: lab.idle() and rollout.agents(busy=True) == len(rollout.nodes), 120)
+
+
+def test_right_after_the_start_of_the_agent_it_only_says_ready(rollout):
+    lab = rollout.lab
+    lab.on(1, "pcs resource disable kpatch-clone", timeout=120)
+    rollout.wait_stopped()
+    # As on nodes that have never had the agent.
+    for index in rollout.nodes:
+        lab.on(index, "systemctl stop pcmk-kpatch-self-check.service; rm -f /run/pcmk-kpatch/facts; "
+                      "attrd_updater --private --name kpatch-findings --delete; "
+                      "for name in state kernel patch product packages version; do attrd_updater --name kpatch-$name --delete; done")
+    shown = lab.on(1, "pcs resource enable kpatch-clone && pcmk-kpatch check", timeout=180).stdout
+    assert shown == "Check    ready\n"
+
+
+def test_a_device_for_each_node_without_its_name_is_the_cause(rollout):
+    lab = rollout.lab
+    lab.on(1, "pcs stonith disable fencing && pcs stonith create for1 fence_lab && pcs stonith create for2 fence_lab && "
+              "pcs constraint location for1 avoids node1 && pcs constraint location for2 avoids node2 node3", timeout=180)
+    try:
+        lab.wait_until("both devices run", lambda: lab.idle() and rollout.where("for1") and rollout.where("for2"))
+        plan = json.loads(lab.on(1, "pcmk-kpatch plan --json --node node1", check=False, timeout=180).stdout)
+        [refusal] = plan["nodes"][0]["refused"]
+        assert "pcs stonith update for1 pcmk_host_list=" in refusal["why"] + refusal["remedy"], refusal
+        print(refusal)
+    finally:
+        lab.on(1, "pcs stonith enable fencing; pcs stonith delete for1; pcs stonith delete for2", timeout=180)
+        lab.wait_until("the cluster is idle", lab.idle)

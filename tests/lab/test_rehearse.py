@@ -3,6 +3,7 @@
 import json
 import re
 import signal
+import time
 
 import pytest
 
@@ -191,3 +192,49 @@ def test_a_hold_does_not_prevent_it(rollout):
         assert (code, report["outcome"]) == (0, "rehearsed"), report
     finally:
         lab.on(1, ["pcmk-kpatch", "hold", "--clear", "node2"])
+
+
+@pytest.fixture
+def without_monitors(rollout):
+    """No monitor of the agent comes during the test."""
+    def set_interval(interval: str) -> None:
+        rollout.lab.on(1, f"pcs resource update kpatch op monitor interval={interval} timeout=60s", timeout=120)
+        rollout.lab.wait_until("the cluster is idle", rollout.lab.idle)
+    set_interval("1h")
+    yield
+    set_interval("5s")
+
+
+def test_a_rehearsal_begins_without_a_monitor_and_logs_no_error(rollout, without_monitors):
+    since = int(time.time())
+    code, report = rehearse(rollout, 3)
+    assert (code, report["outcome"]) == (0, "rehearsed"), report
+    for index in rollout.nodes:
+        errors = rollout.lab.on(index, ["journalctl", "--no-pager", "-q", "-p", "err", "--since", f"@{since}"]).stdout
+        assert "CIB Update failures" not in errors
+
+
+def test_a_resumed_rollout_begins_without_a_monitor(rollout, without_monitors):
+    rollout.lab.on(1, ["cibadmin", "--delete", "--xpath", TOKEN_PATH])
+    # Otherwise that change would make the nodes notice the patch.
+    rollout.lab.wait_until("no node looks at the change any more", lambda: rollout.lab.idle() and not any(
+        rollout.lab.on(index, "systemctl show -p ActiveState pcmk-kpatch-wake pcmk-kpatch-run | grep -v =inactive | grep -q .", check=False).ok
+        for index in rollout.nodes))
+    rollout.install_patch()
+    rollout.lab.on(3, ["pcmk-kpatch", "resume"])
+    rollout.wait_done()
+
+
+def test_an_agent_in_maintenance_mode_is_not_woken(rollout):
+    lab = rollout.lab
+    lab.on(1, "pcs resource meta kpatch-clone maintenance=true", timeout=120)
+    try:
+        lab.wait_until("the cluster is idle", lab.idle)
+        rollout.install_patch()
+        started = "stat -c %y /run/pcmk-kpatch/started-by"
+        before = lab.on(1, started).stdout
+        lab.on(1, ["systemctl", "start", "pcmk-kpatch-wake.service"])
+        assert lab.on(1, started).stdout == before
+    finally:
+        lab.on(1, "pcs resource meta kpatch-clone maintenance=", timeout=120)
+    rollout.wait_done()

@@ -1,5 +1,5 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Xml;
 
 namespace PcmkKpatch.Pacemaker;
 
@@ -13,6 +13,7 @@ internal sealed class Simulation : IDisposable
     private const string CibFile = "cib.xml";
     private const string Output = "output.xml";
     private const string GraphFile = "graph.xml";
+    private const string UnchangedCib = "unchanged";
 
     // A simulation of a CIB with 2 MB needs about half a second and 50 MB. If the CIB is larger, only one runs at a
     // time, because the DC needs a processor, too.
@@ -21,6 +22,8 @@ internal sealed class Simulation : IDisposable
     // In a very large cluster one simulation takes ten seconds, and the rollout waits for the choice.
     private static readonly TimeSpan s_longestChoice = TimeSpan.FromSeconds(15);
 
+    private readonly SemaphoreSlim _processors = new(Processors);
+    private readonly ConcurrentBag<TimeSpan> _times = [];
     private readonly ScratchFolder _scratch = new();
     private readonly Lazy<CibDocument> _cib;
     private readonly Lazy<CibCopy> _copy;
@@ -39,7 +42,52 @@ internal sealed class Simulation : IDisposable
     /// Starts the simulations for <see cref="Drain"/> and <see cref="Loss"/> at the same time, and does not wait for
     /// them. In a large cluster, each of them starts when it is needed.
     /// </summary>
-    public void Prepare(string node) => Start(Drained(node), Unchanged(node), Lost(node));
+    public void Prepare(string node) => Start([Drained(node), Unchanged(node), Lost(node)]);
+
+    /// <summary>The same for several nodes, with one simulation on each processor at a time.</summary>
+    public void PrepareAll(IReadOnlyList<string> nodes)
+    {
+        var questions = nodes.SelectMany(node => new[] { Drained(node), Lost(node) });
+        Start([.. nodes.Take(1).Select(Unchanged), .. questions], takesTurns: true);
+    }
+
+    /// <summary>What the scheduler plans without a change. Empty if that is not known yet.</summary>
+    public IReadOnlyList<PlannedAction> FindPlannedAnyway() =>
+        _plans.GetValueOrDefault(UnchangedCib) is { IsValueCreated: true } plan ? plan.Value : [];
+
+    /// <summary>The effect of draining the node. Null if that would need another simulation.</summary>
+    public Forecast? FindDrain(string node) =>
+        _plans.GetValueOrDefault(Drained(node).What) is { IsValueCreated: true } plan
+            ? Forecast.OfDrain(node, FindPlannedAnyway(), plan.Value)
+            : null;
+
+    /// <summary>What "plan" may still simulate, after the simulations until now.</summary>
+    /// <param name="members">How many members the cluster has.</param>
+    public SimulationBudget FindBudget(int members) =>
+        SimulationBudget.OfPlan([.. _times], _cib.Value.Text.Length > LargestAtOnce ? 1 : Processors, members);
+
+    /// <summary>
+    /// Adds to these drains what follows after their first transition, in the background. Those for which there is no
+    /// time, or whose simulation fails, are left out.
+    /// </summary>
+    /// <param name="drains">What <see cref="Drain"/> has returned.</param>
+    /// <param name="members">How many members the cluster has.</param>
+    public Task<Dictionary<string, Forecast>> StartWholeDrains(IReadOnlyList<Forecast> drains, int members)
+    {
+        var (budget, anyway) = (FindBudget(members), FindPlannedAnyway());
+        Forecast? Complete(Forecast first)
+        {
+            using var cluster = new SimulatedCluster(_cib.Value, anyway, budget);
+            return cluster.Apply(copy => copy.SetStandby(first.Node)) is { } all ? first.FollowedBy(all) : null;
+        }
+
+        Dictionary<string, Forecast> CompleteAll() => drains
+            .Select(first => FactReader.Try(() => Complete(first)).OrNull()).TakeWhile(whole => whole is not null)
+            .ToDictionary(whole => whole!.Node, whole => whole!, StringComparer.Ordinal);
+        // In a large cluster, only one simulation runs at a time.
+        var isLarge = _cib.Value.Text.Length > LargestAtOnce;
+        return isLarge ? Task.FromResult(CompleteAll()) : BackgroundQuery.Start(CompleteAll);
+    }
 
     /// <summary>The effect of draining the node.</summary>
     public Forecast Drain(string node) => WithLackingCapacity(() =>
@@ -56,7 +104,7 @@ internal sealed class Simulation : IDisposable
         if (names.Count > 0)
         {
             // The first forecast needs both.
-            Start(Drained(names[0]), Unchanged(names[0]));
+            Start([Drained(names[0]), Unchanged(names[0])]);
             _ = Plan(Unchanged(names[0]));
         }
 
@@ -93,7 +141,10 @@ internal sealed class Simulation : IDisposable
         if (_copy.IsValueCreated)
             _copy.Value.Dispose();
         _scratch.Dispose();
+        _processors.Dispose();
     }
+
+    private static int Processors => Math.Min(Environment.ProcessorCount, 4);
 
     // Only the scheduler knows why a resource has no node. So ask it again without capacities:
     // what starts then lacks capacity.
@@ -124,7 +175,7 @@ internal sealed class Simulation : IDisposable
     // This plan is the same for every node. Ask for it after the drain: for a node without a state the drain fails
     // first, so this failure is not remembered for the other nodes.
     private static (string What, Action<CibCopy> Change) Unchanged(string node) =>
-        ("unchanged", copy => copy.Reset(node));
+        (UnchangedCib, copy => copy.Reset(node));
 
     private static (string What, Action<CibCopy> Change) Drained(string node) =>
         ($"{node} is drained", copy => copy.SetStandby(node));
@@ -144,13 +195,27 @@ internal sealed class Simulation : IDisposable
         return plan.Value;
     }
 
-    private void Start(params (string What, Action<CibCopy> Change)[] questions)
+    private void Start((string What, Action<CibCopy> Change)[] questions, bool takesTurns = false)
     {
         foreach (var (what, change) in questions)
         {
-            var simulation = BackgroundQuery.Start(() => SimulateIfSmall(change));
+            var simulation =
+                BackgroundQuery.Start(() => takesTurns ? SimulateInTurn(change) : SimulateIfSmall(change));
             _started.Add(simulation);
             _plans[what] = new Lazy<IReadOnlyList<PlannedAction>>(() => simulation.Await() ?? Simulate(change));
+        }
+    }
+
+    private IReadOnlyList<PlannedAction>? SimulateInTurn(Action<CibCopy> change)
+    {
+        _processors.Wait();
+        try
+        {
+            return SimulateIfSmall(change);
+        }
+        finally
+        {
+            _processors.Release();
         }
     }
 
@@ -160,7 +225,9 @@ internal sealed class Simulation : IDisposable
         if (_cib.Value.Text.Length > LargestAtOnce)
             return null;
         using var own = new Simulation(() => _cib.Value);
-        return own.Simulate(change);
+        var actions = own.Simulate(change);
+        _times.Add(own._times.Single());
+        return actions;
     }
 
     private IReadOnlyList<PlannedAction> Simulate(Action<CibCopy> change)
@@ -170,6 +237,7 @@ internal sealed class Simulation : IDisposable
         File.Delete(_scratch.At(GraphFile));
         try
         {
+            var began = Stopwatch.GetTimestamp();
             // Without --save-output it writes the whole CIB into Pacemaker's folder, and leaves it there if it is
             // killed.
             Tool.Run(Name,
@@ -177,6 +245,7 @@ internal sealed class Simulation : IDisposable
                 "--quiet", "--xml-file", _scratch.At(CibFile),
                 "--save-output", _scratch.At(Output), "--save-graph", _scratch.At(GraphFile),
             ]);
+            _times.Add(Stopwatch.GetElapsedTime(began));
             using var file = File.OpenText(_scratch.At(GraphFile));
             return Graph.Read(file);
         }
@@ -193,85 +262,4 @@ internal sealed class Simulation : IDisposable
     // Without the path of our files. It is different each time, so the same failure would be reported again and again.
     private ToolFailedException Failed(int? exitCode, string reason) =>
         new(Name, exitCode, reason.Replace(_scratch.At("") + "/", "", StringComparison.Ordinal));
-}
-
-/// <summary>
-/// The scheduler's transition graph as crm_simulate writes it (seen: 2.0.5, 2.1.5, 3.0). The planned actions are in the
-/// action sets. The inputs beside them name the same actions again.
-/// </summary>
-internal static class Graph
-{
-    private const string Name = "crm_simulate";
-
-    /// <exception cref="ToolFailedException">The text is incomplete or no graph.</exception>
-    public static IReadOnlyList<PlannedAction> Read(TextReader xml)
-    {
-        var actions = new List<PlannedAction>();
-        XmlText.ForEachElement(Name, xml, (element, ancestors) =>
-        {
-            if (ancestors.Count == 0 && element.Name != "transition_graph")
-                throw new ToolFailedException(Name, null, $"it wrote a {element.Name} instead of a graph");
-            if (ancestors is [.., "action_set"])
-                AddAction(actions, element);
-            else if (ancestors is [.., "action_set", var action])
-                CompleteAction(actions, action, element);
-        });
-        var nameless = actions.Find(IsOfNoResource);
-        return nameless is null
-            ? actions
-            : throw new ToolFailedException(
-                Name, null, $"its graph has a {nameless.Operation} on {nameless.Node} without a resource");
-    }
-
-    private static void AddAction(List<PlannedAction> actions, XmlReader element)
-    {
-        switch (element.Name)
-        {
-            case "rsc_op":
-                var target = element.Required(Name, "on_node");
-                actions.Add(new PlannedAction(element.Required(Name, "operation"), "", target));
-                break;
-            // The fencing of a guest node is a pseudo event, because it is done by stopping the node's container.
-            case "crm_event" or "pseudo_event" when element.GetAttribute("operation") == "stonith":
-                actions.Add(new PlannedAction(PlannedAction.Fence, "", element.Required(Name, "on_node")));
-                break;
-            case "crm_event":
-                var node = element.GetAttribute("on_node") ?? "";
-                actions.Add(new PlannedAction(element.Required(Name, "operation"), "", node));
-                break;
-            default:
-                break;
-        }
-    }
-
-    // Reads the elements inside the last action.
-    private static void CompleteAction(List<PlannedAction> actions, string action, XmlReader element)
-    {
-        switch (action, element.Name)
-        {
-            case ("rsc_op", "primitive"):
-                actions[^1] = actions[^1] with
-                {
-                    Resource = element.Required(Name, "id"),
-                    IsOurs = element.GetAttribute("provider") == "pcmk" && element.GetAttribute("type") == "kpatch",
-                    IsFenceDevice = element.GetAttribute("class") == "stonith",
-                };
-                break;
-            case ("rsc_op", "attributes"):
-                actions[^1] = actions[^1] with { IsClone = element.GetAttribute("CRM_meta_clone") is not null };
-                break;
-            // The fencing action "on" gives a node access to its disks again.
-            case ("crm_event", "attributes") when element.GetAttribute("CRM_meta_stonith_action") == "on":
-                actions[^1] = actions[^1] with { Operation = "unfence" };
-                break;
-            default:
-                break;
-        }
-    }
-
-    private static bool IsOfNoResource(PlannedAction action) => action is
-    {
-        Resource: "",
-        Operation: "start" or "stop" or "promote" or "demote" or "migrate_to" or "migrate_from",
-    };
 }

@@ -244,6 +244,14 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
         _ = StartSmallTools(node);
     }
 
+    /// <summary>Starts what the checks of these nodes will ask, and does not wait for it.</summary>
+    public void PrepareAll(IReadOnlyList<string> nodes)
+    {
+        _ = Attempt.Run(() => _simulation.Value.PrepareAll(nodes));
+        foreach (var node in nodes)
+            _ = StartSmallTools(node);
+    }
+
     // These are small, also in a large cluster, so they run beside crm_mon. The checks need the votes next.
     // Returns the devices that can fence the node.
     private Task<IReadOnlyList<string>> StartSmallTools(string node)
@@ -261,10 +269,15 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
     /// <inheritdoc cref="RolloutSimulation.Play"/>
     public IEnumerable<SimulatedRun> Rollout(ClusterView view, IEnumerable<string> nodes, Order order, Token? token)
     {
-        using var rollout = new RolloutSimulation(_document.Value, view);
+        var budget = _simulation.Value.FindBudget(view.Nodes.Count(node => node.IsMember));
+        using var rollout = new RolloutSimulation(_document.Value, view, _simulation.Value, budget);
         foreach (var run in rollout.Play(nodes, order, token))
             yield return run;
     }
+
+    /// <inheritdoc cref="Simulation.StartWholeDrains"/>
+    public Task<Dictionary<string, Forecast>> StartWholeDrains(IReadOnlyList<Forecast> drains, int members) =>
+        _simulation.Value.StartWholeDrains(drains, members);
 
     public Forecast Drain(string node) => _simulation.Value.Drain(node);
 
@@ -285,6 +298,15 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
         Returns.Read(node, attributes);
 
     public IReadOnlyList<MoveConstraint> MoveConstraints() => _cib.Value.GetMoveConstraints();
+
+    /// <summary>The stop timeout of each resource, as it stands in the CIB. Empty if none is set.</summary>
+    public List<(string Resource, string Timeout)> StopTimeouts()
+    {
+        var defaults = Config().OperationDefaults;
+        OperationDefinition StopOf(CibResource resource) =>
+            resource.Operations.FirstOrDefault(operation => operation.Name == "stop") ?? new() { Name = "stop" };
+        return [.. _cib.Value.Primitives.Select(one => (one.Id, StopOf(one).WithDefaults(defaults).Timeout))];
+    }
 
     public IReadOnlyList<CloneOrder> CloneOrders() => _cib.Value.GetCloneOrders();
 

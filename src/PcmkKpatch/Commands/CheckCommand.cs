@@ -1,40 +1,57 @@
+using System.Diagnostics;
+
 namespace PcmkKpatch.Commands;
 
 /// <summary>
 /// pcmk-kpatch check: is the cluster ready for a rollout? Changes nothing. It has the checks of a run ("plan" shows
 /// them, too), and checks of the permanent setup. The other nodes check themselves and publish what they find.
 /// </summary>
-internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot)
+internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, Progress progress)
 {
-    // If the agent is started nowhere, these findings say nothing new.
-    private static readonly string[] s_unknownWithoutAgent =
-        [Catalogue.PlanUnknown.Id, Catalogue.FleetUnknown.Id, Catalogue.FleetProductUnknown.Id];
-
     public static Subcommand Define(Services services)
     {
+        var all = Subcommand.Flag("--all", "Also show the notes that need no action, and when each node was checked");
         var json = Subcommand.Json();
         return new(
-            CommandGroup.Look, "check", "whether the cluster is set up correctly for a rollout", [json],
-            parsed => services.Preview(
-                (ports, snapshot) => new CheckCommand(ports, snapshot).Execute(parsed.GetValue(json))))
+            CommandGroup.Look, "check", "whether the cluster is set up correctly for a rollout", [all, json],
+            parsed => Print(ReportOf(services), parsed.GetValue(all), parsed.GetValue(json)))
         {
             Description = "Checks the agent, the cluster and all nodes, and shows the command that fixes each problem. "
-                + "The other nodes check themselves every hour. Exit code 2 means that there are errors; with warnings "
-                + "only it is 0.",
+                + "The other nodes check themselves every hour. If their agent has just been started, it waits up to "
+                + "30 seconds for them. Exit code 2 means that there are errors; with warnings only it is 0.",
             Example = "pcmk-kpatch check",
         };
     }
 
-    private int Execute(bool json)
+    private static int Print(CheckReport report, bool all, bool json)
     {
-        var report = Report();
         if (json)
             Terminal.PrintJson(report, CommandJson.Default.CheckReport);
         else
-            Console.Out.Write(CheckText.Of(report));
+            Console.Out.Write(CheckText.Of(report, all));
         if (report.LocalNode is null)
             return Exit.NotDone;
         return report.Outcome == CheckReport.HasErrors ? Exit.ActionRequired : Exit.NothingToDo;
+    }
+
+    // A preview asks the cluster only once. So each try has its own, and the last one gives the report.
+    private static CheckReport ReportOf(Services services)
+    {
+        using var progress = new Progress();
+        var clock = Stopwatch.StartNew();
+        CheckReport? TryReport(NodePorts ports, PacemakerForecast snapshot)
+        {
+            var awaited = clock.Elapsed < CheckWait.Longest ? CheckWait.FindAwaited(ports.Cluster, snapshot) : [];
+            if (awaited.Count == 0)
+                return new CheckCommand(ports, snapshot, progress).Report();
+            progress.Show($"waiting until these nodes have checked themselves: {string.Join(", ", awaited)}");
+            return null;
+        }
+
+        CheckReport? report;
+        while ((report = services.Preview(TryReport)) is null)
+            Thread.Sleep(CheckWait.Pause);
+        return report;
     }
 
     private CheckReport Report()
@@ -43,12 +60,12 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot)
         var config = FactReader.Try(snapshot.Config);
         var known = config.OrNull();
         var policy = PolicyOf(config);
-        var others = FindingsOfOthers(view);
+        var others = view is null ? [] : NodePlanner.ReadFindings(view);
+        var ofPlan = CheckPlan();
         var today = DateOnly.FromDateTime(DateTime.UtcNow);
-        List<Issue> findings =
+        List<Issue> ofCluster =
         [
             .. AgentChecks.Check(config, view),
-            .. CheckPlan(),
             .. ClusterSetupChecks.Check(new ClusterDesign
             {
                 Config = config,
@@ -59,30 +76,36 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot)
                 Cluster = view,
             }),
             .. known is null ? [] : StorageSetupChecks.Check(known),
-            .. view is null ? [] : FleetSetupChecks.Check(view, known, ThisProgram.Version),
-            .. JoinNodes(
-                view?.LocalNode ?? "",
-                SelfCheck.Find(ports, policy, SelfCheck.ReadNextView(ports, policy)),
-                others),
+            .. view is null ? [] : CheckFleet(view, known),
             .. view is null ? [] : EndOfLife.Check(SupportFile.ReadEndOfLife(), view, today),
         ];
-        if (known is not null && AgentChecks.FindWhyStopped(known) is not null)
-            findings.RemoveAll(finding => s_unknownWithoutAgent.Contains(finding.Id));
-        return Report(view, others, [.. findings.DistinctBy(f => (f.Id, f.Why)).OrderBy(f => f.Severity)]);
+        progress.Show("checking this node");
+        var own = SelfCheck.Find(ports, policy, SelfCheck.ReadNextView(ports, policy));
+        List<Finding> found =
+        [
+            .. Remedies.WithOneQuorumPolicy(ofCluster).Select(issue => new Finding(issue)),
+            .. ofPlan,
+            .. own.Select(issue => new Finding(issue, view?.LocalNode, IsFixedThere: true)),
+            .. others.SelectMany(
+                node => node.Value.Issues.Select(issue => new Finding(issue, node.Key, IsFixedThere: true))),
+        ];
+        var list = new FindingList(view?.Nodes ?? []);
+        return Report(view, others, list.Join(list.WithoutEffects(found, found), view?.LocalNode));
+    }
+
+    // The nodes publish their packages one after the other, at a monitor after their first self-check.
+    private static IEnumerable<Issue> CheckFleet(ClusterView view, ClusterConfig? config)
+    {
+        bool IsLate(NodeView node) => node is { HasJoined: true, State.Length: > 0 }
+            && node.Published(AttributeNames.Packages) is null && CheckWait.IsNew(node.Name);
+        return FleetSetupChecks.Check(view, config, ThisProgram.Version)
+            .Where(issue => issue.Id != Catalogue.FleetUnknown.Id || !view.Nodes.Any(IsLate));
     }
 
     private static CheckReport Report(
-        ClusterView? view, IReadOnlyDictionary<string, NodeFindings> others, IReadOnlyList<Issue> findings)
+        ClusterView? view, Dictionary<string, NodeFindings> others, IReadOnlyList<Issue> findings)
     {
-        int Count(Severity severity) => findings.Count(finding => finding.Severity == severity);
-        string Describe(Severity severity) => $"{Count(severity)} {severity.Word()}{(Count(severity) == 1 ? "" : "s")}";
-        var counts = Enum.GetValues<Severity>().Where(severity => Count(severity) > 0).Select(Describe).ToList();
-        var (outcome, words) = (Count(Severity.Error), Count(Severity.Warning)) switch
-        {
-            ( > 0, _) => (CheckReport.HasErrors, "not ready"),
-            (_, > 0) => (CheckReport.HasWarnings, "ready, but look at the warnings"),
-            _ => (CheckReport.Ready, "ready"),
-        };
+        var (outcome, summary) = CheckReport.Summarize(findings);
         var nodes = (view?.Nodes ?? []).Select(node => new NodeCheck(
             Name: node.Name,
             Member: node.IsMember,
@@ -96,7 +119,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot)
         return new CheckReport
         {
             Outcome = outcome,
-            Summary = counts.Count == 0 ? words : $"{words}: {string.Join(", ", counts)}",
+            Summary = summary,
             LocalNode = view?.LocalNode,
             Version = ThisProgram.Version,
             Findings = findings,
@@ -106,54 +129,12 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot)
     }
 
     // What would prevent a run now, or cause a warning, on each node.
-    private IEnumerable<Issue> CheckPlan()
+    private List<Finding> CheckPlan()
     {
-        var command = new PlanCommand(ports, snapshot, PlanPurpose.Check);
-        var report = FactReader.Try(() => command.Report(asked: null));
-        if (!report.IsKnown(out var plan, out var unknown))
-            return [Catalogue.PlanFailed.With(unknown)];
-        var ofNodes = plan.Nodes.SelectMany(node => node.Refused.Concat(node.Warnings).Select(
-            issue => issue with { Node = node.Name == plan.LocalNode ? null : node.Name }));
-        return plan.Refused.Concat(plan.Warnings).Concat(ofNodes);
-    }
-
-    // What the nodes found when they checked themselves. A finding that several nodes share is reported once.
-    private static IEnumerable<Issue> JoinNodes(
-        string local, IEnumerable<Issue> own, IReadOnlyDictionary<string, NodeFindings> others)
-    {
-        var ofOthers = others.OrderBy(node => node.Key, StringComparer.Ordinal)
-            .SelectMany(node => node.Value.Issues.Select(issue => (Node: node.Key, Issue: issue)));
-        var all = own.Select(issue => (Node: local, Issue: issue)).Concat(ofOthers);
-        foreach (var group in all.GroupBy(pair => (pair.Issue.Id, pair.Issue.Why)))
-        {
-            var issue = group.First().Issue;
-            if (group.All(pair => pair.Node == local))
-            {
-                yield return issue;
-                continue;
-            }
-
-            var nodes = string.Join(", ", group.Select(pair => pair.Node));
-            yield return issue with
-            {
-                Why = $"{nodes}: {issue.Why}",
-                Remedy = issue.Remedy.Length > 0 ? $"on {nodes}: {issue.Remedy}" : $"type this on {nodes}",
-                Node = nodes,
-            };
-        }
-    }
-
-    private static Dictionary<string, NodeFindings> FindingsOfOthers(ClusterView? view)
-    {
-        var findings = new Dictionary<string, NodeFindings>(StringComparer.Ordinal);
-        foreach (var (node, text) in NodeAttributes.ReadPrivate(AttributeNames.Findings))
-        {
-            var isOther = view?.Node(node) is { IsMember: true, Online: true } && node != view.LocalNode;
-            if (isOther && NodeFindings.Parse(text) is { } known)
-                findings[node] = known;
-        }
-
-        return findings;
+        var command = new PlanCommand(ports, snapshot, PlanPurpose.Check, progress);
+        return FactReader.Try(() => command.Report(asked: null)).IsKnown(out var plan, out var unknown)
+            ? [.. plan.FindAll(GateLevel.Refuse), .. plan.FindAll(GateLevel.Warn)]
+            : [new Finding(Catalogue.PlanFailed.With(unknown))];
     }
 
     // From the CIB, otherwise as the agent was started here, otherwise the defaults. The findings say which of them is

@@ -27,6 +27,21 @@ internal sealed record CheckReport
     /// The members whose kernels, files and services nobody has checked: the agent has not been started there.
     /// </summary>
     public required IReadOnlyList<string> NotChecked { get; init; }
+
+    /// <summary>The outcome of these findings, and the same in words.</summary>
+    public static (string Outcome, string Summary) Summarize(IReadOnlyList<Issue> findings)
+    {
+        int Count(Severity severity) => findings.Count(finding => finding.Severity == severity);
+        string Describe(Severity severity) => $"{Count(severity)} {severity.Word()}{(Count(severity) == 1 ? "" : "s")}";
+        var counts = Enum.GetValues<Severity>().Where(severity => Count(severity) > 0).Select(Describe).ToList();
+        var (outcome, words) = (Count(Severity.Error), Count(Severity.Warning)) switch
+        {
+            ( > 0, _) => (HasErrors, "not ready"),
+            (_, > 0) => (HasWarnings, "ready, but look at the warnings"),
+            _ => (Ready, "ready"),
+        };
+        return (outcome, counts.Count == 0 ? words : $"{words}: {string.Join(", ", counts)}");
+    }
 }
 
 /// <param name="Member">A full member; false for remote and guest nodes.</param>
@@ -44,21 +59,24 @@ internal static class CheckText
 {
     private const int Indent = 9;
 
-    public static string Of(CheckReport report)
+    /// <param name="report">The report.</param>
+    /// <param name="all">Also show what needs no action.</param>
+    public static string Of(CheckReport report, bool all)
     {
         var text = new StringWriter();
-        Write(text, "Check", report.Summary);
+        var findings = report.Findings.Where(finding => all || NeedsAction(finding)).ToList();
+        Write(text, "Check", CheckReport.Summarize(findings).Summary);
         var others = report.Nodes.Where(node => node.Name != report.LocalNode && node.CheckedAt is not null).ToList();
-        if (others.Count > 0)
+        if (all && others.Count > 0)
             Write(text, "Others", string.Join(", ", others.Select(DescribeAge)));
         if (report.NotChecked.Count > 0)
         {
             var nodes = string.Join(", ", report.NotChecked);
-            Write(text, "Next", $"not checked yet: the kernels, files and services of {nodes}. This takes about a "
-                + "minute after the agent was started. Then run this again");
+            Write(text, "Next", $"not checked yet: the kernels, files and services of {nodes}. A node checks "
+                + "itself when its agent starts. Then run this again");
         }
 
-        foreach (var finding in report.Findings)
+        foreach (var finding in findings)
         {
             text.Write("\n");
             Write(text, finding.Severity.ToString(), finding.ToString());
@@ -69,6 +87,10 @@ internal static class CheckText
 
         return text.ToString();
     }
+
+    // The first run enables kpatch.service itself.
+    private static bool NeedsAction(Issue finding) => finding.Severity != Severity.Note
+        || (finding.Command is not null && finding.Id != Catalogue.KpatchServiceDisabled.Id);
 
     private static string DescribeAge(NodeCheck node)
     {

@@ -33,9 +33,25 @@ internal sealed class NodePlanner(
 
     private string AgentId => config.OrNull()?.Agents is [var agent, ..] ? agent.Id : "kpatch";
 
-    /// <param name="node">The node.</param>
-    /// <param name="isSimulated">Ask crm_simulate what would follow.</param>
-    public NodePlan Plan(NodeView node, bool isSimulated)
+    /// <summary>What the other nodes found when they last checked themselves.</summary>
+    public Dictionary<string, NodeFindings> Published => field ??= ReadFindings(view);
+
+    /// <inheritdoc cref="Published"/>
+    public static Dictionary<string, NodeFindings> ReadFindings(ClusterView view)
+    {
+        var findings = new Dictionary<string, NodeFindings>(StringComparer.Ordinal);
+        foreach (var (node, text) in NodeAttributes.ReadPrivate(AttributeNames.Findings))
+        {
+            var isOther = view.Node(node) is { IsMember: true, Online: true } && node != view.LocalNode;
+            if (isOther && NodeFindings.Parse(text) is { } known)
+                findings[node] = known;
+        }
+
+        return findings;
+    }
+
+    /// <summary>What the node runs, and what is due there. This asks no check.</summary>
+    public NodePlan Describe(NodeView node)
     {
         var plan = new NodePlan
         {
@@ -45,6 +61,27 @@ internal sealed class NodePlanner(
             Patch = node.Published(AttributeNames.Patch),
             State = NodeState.ToShow(node),
         };
+        if (plan.NotPatched is not null)
+            return plan;
+        if (node.Name != view.LocalNode)
+        {
+            var due = PublishedWork.IsDue(node, release => ports.Kernel.Choose(policy.Patch, release));
+            // The result of a rehearsal says nothing of a reboot.
+            var newKernel = NodeState.Parse(node.State).IsDue == false ? null : FindNewKernel(node);
+            return plan with { Due = newKernel is null ? due : true, NewKernel = newKernel };
+        }
+
+        if (Local.OrNull() is not { Kernel: var kernel, Due: var tasks })
+            return plan;
+        plan = plan with { ReadNow = true, Kernel = kernel.Release, Patch = kernel.InForce };
+        return WithTask(plan, tasks is [var first, ..] ? first : null);
+    }
+
+    /// <param name="node">The node.</param>
+    /// <param name="isSimulated">Ask crm_simulate what would follow.</param>
+    public NodePlan Plan(NodeView node, bool isSimulated)
+    {
+        var plan = Describe(node);
         if (plan.NotPatched is not null)
             return plan;
         plan = plan with { IsSimulated = isSimulated };
@@ -66,7 +103,7 @@ internal sealed class NodePlanner(
         // Another node knows best what it waits for. A missing permission is reported once for the whole cluster.
         var isWaiting = !plan.ReadNow && NodeState.Parse(node.State).IsKeptWaiting;
         if (isWaiting && !_isRehearsal && AtLevel(GateLevel.Refuse, levels, issues).Count == 0)
-            issues.Add(Catalogue.PlanWaiting.With(node.Name, plan.State!));
+            issues.Add(PublishedWork.WithRemedy(Catalogue.PlanWaiting.With(node.Name, plan.State!), node));
         var reboots = drain == DrainMode.None && Preflight.StopsEverything(policy, drain);
         plan = plan with
         {
@@ -85,22 +122,27 @@ internal sealed class NodePlanner(
 
     private NodePlan PlanThisNode(NodePlan plan, NodeView node)
     {
-        try
-        {
-            var kernel = ports.Kernel.Read();
-            plan = plan with { ReadNow = true, Kernel = kernel.Release, Patch = kernel.InForce };
-            var due = DueWork.Read(policy, kernel, ports);
-            NodePlan PlanOf(DueTask? task) => PlanTask(plan, node, kernel, task);
-            // "check" reports what prevents the reboot as it is, because you have asked for reboots.
-            return purpose == PlanPurpose.Rollout && due.Count > 1
-                ? Choose(due, PlanOf)
-                : PlanOf(due is [var first, ..] ? first : null);
-        }
-        catch (ToolFailedException e)
-        {
-            return Complete(plan, node, [Catalogue.KernelUnknown.With(e.Message)]);
-        }
+        if (!Local.IsKnown(out var local, out var unknown))
+            return Complete(plan, node, [Catalogue.KernelUnknown.With(unknown)]);
+        NodePlan PlanOf(DueTask? task) => PlanTask(WithTask(plan, task), node, local.Kernel, task);
+        // "check" reports what prevents the reboot as it is, because you have asked for reboots.
+        return purpose == PlanPurpose.Rollout && local.Due.Count > 1
+            ? Choose(local.Due, PlanOf)
+            : PlanOf(local.Due is [var first, ..] ? first : null);
     }
+
+    private Fact<LocalWork> Local => field ??= FactReader.Try(() =>
+    {
+        var kernel = ports.Kernel.Read();
+        return new LocalWork(kernel, DueWork.Read(policy, kernel, ports));
+    });
+
+    private static NodePlan WithTask(NodePlan plan, DueTask? task) => plan with
+    {
+        Due = task?.Unusable is null ? task is not null : null,
+        DuePatch = task?.Patch?.Name,
+        NewKernel = task?.NewKernel?.To,
+    };
 
     // If the run would do none of the tasks, the plan is that of the first.
     private static NodePlan Choose(IReadOnlyList<DueTask> due, Func<DueTask, NodePlan> planOf)
@@ -120,12 +162,6 @@ internal sealed class NodePlanner(
 
     private NodePlan PlanTask(NodePlan plan, NodeView node, KernelView kernel, DueTask? task)
     {
-        plan = plan with
-        {
-            Due = task?.Unusable is null ? task is not null : null,
-            DuePatch = task?.Patch?.Name,
-            NewKernel = task?.NewKernel?.To,
-        };
         var preflight = checks(view.LocalNode, policy.Drain);
         List<Issue> issues = [];
         var failure = Attempt.Run(() => issues.AddRange(task switch
@@ -142,23 +178,34 @@ internal sealed class NodePlanner(
     private NodePlan PlanOtherNode(NodePlan plan, NodeView node)
     {
         var state = NodeState.Parse(node.State);
-        var due = state.IsDue;
         List<Issue> issues = [];
-        if (due is null && !_isRehearsal)
+        if (state.ActionRequired && state.IsDue is null && !_isRehearsal)
+            issues.Add(PublishedWork.WithRemedy(Catalogue.PlanActionRequired.With(plan.Name, plan.State!), node));
+        else if (plan.Due is null && !_isRehearsal)
+            issues.Add(Catalogue.PlanUnknown.With(plan.Name, plan.State ?? "it does not publish its state"));
+        // "check" shows all that the node has found.
+        if (purpose == PlanPurpose.Rollout && plan.Due != false && Published.TryGetValue(node.Name, out var found))
         {
-            issues.Add(state.ActionRequired
-                ? Catalogue.PlanActionRequired.With(plan.Name, plan.State!)
-                : Catalogue.PlanUnknown.With(plan.Name, plan.State ?? "it does not publish its state"));
+            var levels = policy.Levels(policy.Drain);
+            issues.AddRange(PublishedWork.FindIssues(node, found, levels)
+                .Select(issue => levels.LevelOf(issue) == GateLevel.Refuse ? WithAge(issue, node, found) : issue));
         }
 
-        var newKernel = due == false ? null : FindNewKernel(node);
-        return Complete(plan with { Due = newKernel is null ? due : true, NewKernel = newKernel }, node, issues);
+        return Complete(plan, node, issues);
     }
 
-    /// <summary>The newer kernel into which the node would be rebooted, according to what it publishes.</summary>
-    public string? FindNewKernel(NodeView node) =>
+    private static Issue WithAge(Issue issue, NodeView node, NodeFindings found) => issue with
+    {
+        Remedy = $"{issue.Remedy}. {node.Name} found this at {TimeText.Utc(found.At)}. To have it look again, run "
+            + "there: pcmk-kpatch self-check",
+    };
+
+    // The newer kernel into which the node would be rebooted, according to what it publishes.
+    private string? FindNewKernel(NodeView node) =>
         node.Published(AttributeNames.Kernel) is { } running
             ? DueWork.FindReboot(
                 policy, running, node.Published(AttributeNames.NextKernel), node.Published(AttributeNames.Reboot))?.To
             : null;
+
+    private sealed record LocalWork(KernelView Kernel, IReadOnlyList<DueTask> Due);
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace PcmkKpatch.Commands;
 
 /// <summary>The output of "pcmk-kpatch plan --json". Names are stable; new ones can be added.</summary>
@@ -8,30 +10,30 @@ internal sealed record PlanReport
     public const string NothingDue = "nothing due";
 
     /// <summary>ready, refused or nothing due.</summary>
-    public required string Outcome { get; init; }
+    public string Outcome { get; init; } = "";
 
-    public required string Summary { get; init; }
+    public string Summary { get; init; } = "";
 
     /// <summary>This node's name; null if the cluster does not answer.</summary>
     public string? LocalNode { get; init; }
 
     /// <summary>The agent is started on this node.</summary>
-    public required bool AgentStarted { get; init; }
+    public bool AgentStarted { get; init; }
 
     /// <summary>
     /// The nodes on which something is or may be due, in their likely order. All that can be patched if it is certain
     /// for none of them. Held nodes are left out, unless all are held.
     /// </summary>
-    public required IReadOnlyList<string> Order { get; init; }
+    public IReadOnlyList<string> Order { get; init; } = [];
 
     /// <summary>The value of the parameter "order"; empty if no node is named.</summary>
     public string OrderParameter { get; init; } = "";
 
     /// <summary>
-    /// How often the rollout interrupts each service, in this order; null if that was not simulated. If only some runs
-    /// were, a note says so.
+    /// How often the rollout interrupts each service, in this order; null if that was not simulated. If some runs are
+    /// only estimated, a note says so.
     /// </summary>
-    public required IReadOnlyList<ServiceInterruptions>? Interruptions { get; init; }
+    public IReadOnlyList<ServiceInterruptions>? Interruptions { get; init; }
 
     /// <summary>Whether and where the patch is tried under load; null if the cluster does not answer.</summary>
     public PlanTrial? Trial { get; init; }
@@ -39,14 +41,15 @@ internal sealed record PlanReport
     public required PlanTime When { get; init; }
 
     /// <summary>How long the run of one node takes.</summary>
-    public required long EstimatedSeconds { get; init; }
+    public long EstimatedSeconds { get; init; }
 
-    /// <summary>
-    /// The estimate is the time of this node's last good run. Otherwise it follows from the parameters.
-    /// </summary>
-    public required bool EstimatedByHistory { get; init; }
+    /// <summary>The estimate follows from earlier runs or rehearsals, and not only from the parameters.</summary>
+    public bool EstimatedByHistory { get; init; }
 
-    public required long EstimatedSecondsOfAll { get; init; }
+    /// <summary>run, rehearsal or parameters.</summary>
+    public string EstimatedFrom { get; init; } = "";
+
+    public long EstimatedSecondsOfAll { get; init; }
 
     /// <summary>What the loss of this node would mean for quorum; null if that is not known.</summary>
     public string? Quorum { get; init; }
@@ -58,15 +61,32 @@ internal sealed record PlanReport
     public IReadOnlyList<PlanDrift> Drifts { get; init; } = [];
 
     /// <summary>What prevents a run on any node.</summary>
-    public required IReadOnlyList<Issue> Refused { get; init; }
+    public IReadOnlyList<Issue> Refused { get; init; } = [];
 
     /// <summary>The warnings that every run would give.</summary>
-    public required IReadOnlyList<Issue> Warnings { get; init; }
+    public IReadOnlyList<Issue> Warnings { get; init; } = [];
 
-    public required IReadOnlyList<string> Notes { get; init; }
+    public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>All nodes. Those that can be patched come first.</summary>
     public required IReadOnlyList<NodePlan> Nodes { get; init; }
+
+    /// <summary>The cluster for which the plan was made.</summary>
+    [JsonIgnore]
+    public ClusterView? View { get; init; }
+
+    /// <summary>The refusals or the warnings: first those of the cluster, then those of each node.</summary>
+    public IEnumerable<Finding> FindAll(GateLevel level)
+    {
+        var isRefusal = level == GateLevel.Refuse;
+        var ofNodes = Nodes.SelectMany(
+            node => (isRefusal ? node.Refused : node.Warnings).Select(issue => new Finding(issue, node.Name)));
+        return (isRefusal ? Refused : Warnings).Select(issue => new Finding(issue)).Concat(ofNodes);
+    }
+
+    /// <summary>The same as you read them: each once, with its nodes.</summary>
+    public IReadOnlyList<Issue> Join(GateLevel level) =>
+        new FindingList(View?.Nodes ?? []).Join(FindAll(level), localNode: null);
 }
 
 /// <param name="Service">A resource or a group, or the promoted role of a clone.</param>
@@ -138,142 +158,4 @@ internal sealed record NodePlan
 
     /// <summary>What happens if the node crashes in its run and is fenced; null if that is not known.</summary>
     public Forecast? Crash { get; init; }
-}
-
-/// <summary>A plan as text.</summary>
-internal static class PlanText
-{
-    public static void Print(PlanReport report)
-    {
-        PrintRollout(report);
-        PrintRefusals("Refused", report.Refused);
-        PrintRefusals("Warning", report.Warnings);
-        foreach (var note in report.Notes)
-            Print("Note", note);
-        foreach (var node in report.Nodes)
-        {
-            Terminal.Print("");
-            Terminal.Print(Head(node));
-            if (node.NotPatched is null)
-                PrintNode(node);
-        }
-    }
-
-    private static void PrintRollout(PlanReport report)
-    {
-        Print("Plan", report.Summary);
-        if (report.Order.Count > 0)
-            Print("Order", $"{string.Join(", ", report.Order)} (likely)");
-        Print("Expect", report.Interruptions switch
-        {
-            null => "it is not known how often services are interrupted",
-            [] => "no service is interrupted",
-            var services => $"{Count(services.Sum(service => service.Times))}: {string.Join(", ", services)}",
-        });
-
-        if (report.Trial is { } trial)
-            Print("Trial", trial.Summary);
-        Print("When", report.When.Summary);
-        var source = report.EstimatedByHistory ? "as this node's last good run" : "estimated from the parameters";
-        var nodes = report.Order.Count;
-        var all = nodes > 1 ? $"; {Minutes(report.EstimatedSecondsOfAll)} for all {nodes}" : "";
-        Print("Takes", $"about {Minutes(report.EstimatedSeconds)} a node, {source}{all}");
-        if (report.Quorum is not null)
-            Print("Quorum", report.Quorum);
-        foreach (var reboot in RebootStatus.Describe(report.Reboots))
-            Print("Kernel", reboot);
-    }
-
-    private static void PrintNode(NodePlan node)
-    {
-        const string Indent = "  ";
-        PrintRefusals("Refused", node.Refused, Indent);
-        PrintRefusals("Warning", node.Warnings, Indent);
-        if (!node.IsSimulated)
-            return;
-        var drain = node.DrainedBy == DrainMode.None
-            ? "none: every resource stays where it is, and is down for a while if the node crashes"
-            : Words(node.Drain);
-        Print("Drain", drain, Indent);
-        if (node.Reboot is { } reboot)
-            Print("Reboot", $"{Words(reboot)}; if the node is unhealthy after the load (rollback=reboot)", Indent);
-        Print("Crash", Words(node.Crash), Indent);
-    }
-
-    private static void PrintRefusals(string head, IEnumerable<Issue> refusals, string indent = "")
-    {
-        foreach (var (first, text) in refusals.SelectMany(refusal => refusal.Lines(head)))
-            Print(first, text, indent);
-    }
-
-    private static void Print(string head, string value, string indent = "") =>
-        Terminal.Print($"{indent}{head,-8} {value}");
-
-    private static string Head(NodePlan node)
-    {
-        var patch = node.Patch switch
-        {
-            null => "the patch in force is not known",
-            "none" => "no patch in force",
-            var names => $"{names} in force",
-        };
-        if (node.NotPatched is not null)
-        {
-            var kernel = node.Kernel is null ? "" : $" (kernel {node.Kernel}, {patch})";
-            return $"{node.Name}: not patched: {node.NotPatched}{kernel}";
-        }
-
-        var due = node.Due switch
-        {
-            true when node.NewKernel is { } kernel => $"a reboot into {kernel} is due",
-            true => $"{node.DuePatch ?? "a patch"} is due",
-            false => "no patch is due",
-            null => "it is not known whether a patch is due",
-        };
-        var here = node.ReadNow ? " (this node)" : "";
-        var state = node.ReadNow || node.State is null ? "" : $" (state: {node.State})";
-        return $"{node.Name}{here}: kernel {node.Kernel ?? "unknown"}, {patch}; {due}{state}";
-    }
-
-    private static string Words(Forecast? forecast)
-    {
-        if (forecast is null)
-            return "not known";
-        var words = Effects(forecast).ToList();
-        return words.Count == 0 ? "nothing moves" : string.Join("; ", words);
-    }
-
-    private static IEnumerable<string> Effects(Forecast forecast)
-    {
-        foreach (var target in forecast.Moves.GroupBy(move => move.To))
-            yield return $"{Ids(target.Select(move => move.Resource))} to {target.Key}";
-        foreach (var target in forecast.Migrations.GroupBy(move => move.To))
-            yield return $"{Ids(target.Select(move => move.Resource))} to {target.Key} without a stop";
-        foreach (var promotion in forecast.Promotions)
-            yield return $"{promotion.Resource} promoted on {promotion.Node}";
-        foreach (var move in forecast.OtherMoves)
-        {
-            yield return move.From == move.To
-                ? $"{move.Resource} restarted on {move.To}"
-                : $"{move.Resource} from {move.From} to {move.To}";
-        }
-
-        foreach (var stop in forecast.Stops)
-        {
-            yield return stop.Node == forecast.Node
-                ? $"{stop.Resource} runs nowhere"
-                : $"{stop.Resource} stops on {stop.Node}";
-        }
-
-        if (forecast.StopsOfClones.Count > 0)
-            yield return $"its instances of {Ids(forecast.StopsOfClones)} stop";
-        foreach (var node in forecast.Fences)
-            yield return $"{node} is fenced";
-    }
-
-    public static string Count(int times) => times == 1 ? "1 interruption" : $"{times} interruptions";
-
-    private static string Ids(IEnumerable<string> ids) => string.Join(", ", ids);
-
-    private static string Minutes(long seconds) => $"{(seconds + 59) / 60} min";
 }

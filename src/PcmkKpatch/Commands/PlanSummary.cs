@@ -8,6 +8,7 @@ internal static class PlanSummary
     /// </summary>
     public static PlanReport Complete(PlanReport report)
     {
+        report = WithoutEffects(report);
         var planned = report.Nodes.Where(node => node.NotPatched is null).ToList();
         var refused = Common(planned.ConvertAll(node => node.Refused));
         var warnings = Common(planned.ConvertAll(node => node.Warnings));
@@ -43,6 +44,33 @@ internal static class PlanSummary
             ? "not in the next two years: see the parameters window and blackout"
             : $"not before {timetable.Describe(next.Value)}";
         return new PlanTime(false, until, next, opening);
+    }
+
+    // Only a refusal hides a refusal, and only one that prevents the same runs. So this never changes the outcome.
+    private static PlanReport WithoutEffects(PlanReport report)
+    {
+        var list = new FindingList(report.View?.Nodes ?? []);
+        var refusals = report.FindAll(GateLevel.Refuse).ToList();
+        List<Finding> all = [.. refusals, .. report.FindAll(GateLevel.Warn)];
+        IReadOnlyList<Issue> Keep(IEnumerable<Issue> issues, string? node, List<Finding> causes) =>
+        [
+            .. list.WithoutEffects(
+                issues.Select(issue => new Finding(issue, node)),
+                causes.FindAll(cause => cause.Node is null || cause.Node == node)).Select(finding => finding.Issue),
+        ];
+        return report with
+        {
+            Refused = Keep(report.Refused, null, refusals),
+            Warnings = Keep(report.Warnings, null, all),
+            Nodes =
+            [
+                .. report.Nodes.Select(node => node with
+                {
+                    Refused = Keep(node.Refused, node.Name, refusals),
+                    Warnings = Keep(node.Warnings, node.Name, all),
+                }),
+            ],
+        };
     }
 
     private static List<Issue> Common(List<IReadOnlyList<Issue>> ofNodes) =>

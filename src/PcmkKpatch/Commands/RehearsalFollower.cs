@@ -7,12 +7,13 @@ namespace PcmkKpatch.Commands;
 /// Ctrl-C and start another one.
 /// </summary>
 /// <param name="progress">Gets a line for every change.</param>
+/// <param name="isPatchInstalled">Asks whether you have installed a patch already.</param>
 internal sealed class RehearsalFollower(
-    ICluster cluster, ITokenStore tokens, RehearsalRequest request, TextWriter progress)
+    ICluster cluster, ITokenStore tokens, RehearsalRequest request, TextWriter progress, Func<bool> isPatchInstalled)
 {
     // A node publishes its result a moment after it has released the token.
-    private const int ReadsUntilBelieved = 5;
-    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
+    private const int ReadsUntilBelieved = 10;
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
     private readonly RehearsalProgress _progress = new(request);
     private readonly Dictionary<string, string> _shown = [];
     private readonly TimeSpan _began = ThisHost.Now().Uptime;
@@ -99,11 +100,7 @@ internal sealed class RehearsalFollower(
         }
 
         if (token is null && report.Outcome == RehearsalReport.Good)
-        {
-            var install = $"install the patch on all nodes (RHEL: {Catalogue.KernelPatchNotInstalled.Command})";
-            return report with { WhatToDo = $"{install}. Then run: pcmk-kpatch resume" };
-        }
-
+            return report with { WhatToDo = Remedies.AfterRehearsal(isPatchInstalled()) };
         if (token is not { State: TokenState.Halted or TokenState.Parked })
             return report;
         return report with

@@ -162,11 +162,20 @@ internal sealed class RehearseCommand(ICluster cluster, ITokenStore tokens, Func
 
     private int Follow(RehearsalRequest request, bool json)
     {
-        var follower = new RehearsalFollower(cluster, tokens, request, json ? Console.Error : Console.Out);
+        var progress = json ? Console.Error : Console.Out;
+        var follower = new RehearsalFollower(cluster, tokens, request, progress, IsPatchInstalled);
         return follower.Follow() is { } report
             ? Print(report, json)
             : Terminal.Refuse($"the rehearsal continues. {HowToFollow}. {HowToCancel}");
     }
+
+    // With patch=package, a run installs it.
+    private static bool IsPatchInstalled() => FactReader.IsTrue(() =>
+    {
+        var kernel = new SysKernel();
+        return ClusterQuery.ReadConfig().Policy.OrNull()?.Patch is { } patch
+            && (Parameters.IsPackage(patch) || kernel.Choose(patch, kernel.ReadBriefly().Release) is PatchChoice.Found);
+    });
 
     private static int Print(RehearsalReport report, bool json)
     {
@@ -211,21 +220,21 @@ internal static class RehearsalRefusals
     /// <param name="version">The version of pcmk-kpatch on this node.</param>
     public static IEnumerable<Issue> Find(PlanReport plan, ClusterView view, string version)
     {
-        foreach (var refusal in plan.Refused)
+        foreach (var refusal in plan.Join(GateLevel.Refuse))
         {
             yield return refusal.Id == Catalogue.TokenHalted.Id
                 ? refusal with { Remedy = TokenChecks.HowToRehearseAgain }
                 : refusal;
         }
 
-        var isStopped = plan.Refused.Any(refusal => s_agentStopped.Contains(refusal.Id));
-        foreach (var node in plan.Nodes.Where(node => node.NotPatched is null))
+        var withoutAgent = plan.Nodes.Where(node => node.NotPatched is null)
+            .Where(node => node.Name == plan.LocalNode ? !plan.AgentStarted : node.State is null)
+            .Select(node => new Finding(Catalogue.RehearsalNoAgent.With(node.Name), node.Name));
+        var list = new FindingList(view.Nodes);
+        if (!plan.Refused.Any(refusal => s_agentStopped.Contains(refusal.Id)))
         {
-            foreach (var refusal in node.Refused)
-                yield return refusal with { Why = $"{node.Name}: {refusal.Why}" };
-            var isStarted = node.Name == plan.LocalNode ? plan.AgentStarted : node.State is not null;
-            if (!isStarted && !isStopped)
-                yield return Catalogue.RehearsalNoAgent.With(node.Name);
+            foreach (var issue in list.Join(withoutAgent, localNode: null))
+                yield return issue;
         }
 
         foreach (var issue in CheckVersions(view, version))

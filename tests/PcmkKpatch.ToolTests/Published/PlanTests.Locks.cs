@@ -16,17 +16,17 @@ internal sealed partial class PlanTests
         Assert.That(
             answer.Output,
             Does.Contain(
-                "  Refused  the lockspace mine is in use here, but no cluster resource on n1 manages it: it would keep "
+                "\nRefused  the lockspace mine is in use here, but no cluster resource on n1 manages it: it would keep "
                     + "dlm_controld from stopping, and n1 would be fenced (dlm.unmanaged)\n"
-                    + "    To do  see what uses it: dlm_tool lockdebug mine"));
+                    + "  To do  see what uses it: dlm_tool lockdebug mine"));
         Assert.That(Ids(Json("--node", "n2"), 0), Is.Empty, "of others it is not known");
     }
 
-    [TestCase("", 2, "  Refused  mine: locked together with other nodes. If n1 crashed ")]
+    [TestCase("", 2, "\nRefused  mine: locked together with other nodes. If n1 crashed ")]
     [TestCase(
         "gates=dlm.drain=warn\n",
         0,
-        "  Warning  mine: locked together with other nodes. If n1 crashed ")]
+        "\nWarning  mine: locked together with other nodes. If n1 crashed ")]
     [TestCase("gates=dlm.drain=off\n", 0, null)]
     [Category("Gate")]
     public void a_dlm_lockspace_refuses_a_run_without_a_drain(string gates, int exitCode, string? says)
@@ -76,9 +76,9 @@ internal sealed partial class PlanTests
         Assert.That(
             answer.Output,
             Does.Contain("(drain.stranded)").And.Contain("\n  Drain    none: ").And.Contain(
-                    "\n  Reboot   web to n2; disk, address to n3; vm to n2 without a stop; db promoted on n2; "
-                        + "pinned runs nowhere; its instances of lock, db stop; if the node is unhealthy after the "
-                        + "load (rollback=reboot)\n"
+                    "\n  Reboot   web to n2; disk, address to n3; vm to n2 without a stop; db demoted on n1; "
+                        + "db promoted on n2; pinned runs nowhere; its instances of lock, db stop; if the node is "
+                        + "unhealthy after the load (rollback=reboot)\n"
                 ));
         Want(Parameters + "drain=none\nrollback=reboot\n");
         using var report = Json("--node", "n1");
@@ -100,8 +100,8 @@ internal sealed partial class PlanTests
         Assert.That(
             Plan().Output,
             Does.Match("\nExpect   [0-9]+ interruptions: 1 of db, ")
-                .And.Contain("\nTakes    about 32 min a node, estimated from the parameters")
-                .And.Contain("\nn1: kernel 5.14.0-1, no patch in force; a reboot into 5.14.0-2 is due (state: due)\n")
+                .And.Contain("\nTakes    about 6 min a node, estimated from the parameters")
+                .And.Contain("n1: kernel 5.14.0-1, no patch in force; a reboot into 5.14.0-2 is due (state: due)\n")
                 .And.Contain("\n  Drain    web to n2; disk, address to n3; "));
         Want("drain=none\nreboot=yes\n");
         Assert.That(Ids(Json("--node", "n1"), 1), Does.Contain("drain.stranded"));

@@ -8,18 +8,19 @@ internal sealed partial class PlanTests
     [TestCase("crm_mon", 1, "cluster.unknown")]
     [TestCase("crm_node", 1, "cluster.unknown")]
     [TestCase("crmadmin", 1, "cluster.unknown")]
-    [TestCase("cibadmin", 2, "token.unknown", "schedule.hold-unknown", "rehearsal.unknown", "drain.unknown")]
-    [TestCase("crm_simulate", 2, "drain.forecast-unknown", "survivable.unknown")]
+    [TestCase("cibadmin", 2, "token.unknown")]
+    [TestCase("crm_simulate", 2, "drain.forecast-unknown")]
     [TestCase("stonith_admin", 2, "fencing.unknown")]
     [TestCase("corosync-quorumtool", 2, "survivable.unknown")]
     [Category("Gate")]
-    public void a_failing_tool_refuses_the_run_as_unknown(string tool, int exitCode, params string[] ids)
+    public void a_failing_tool_refuses_the_run_with_one_finding(string tool, int exitCode, string id)
     {
         _box.Tool(tool, "echo '<oops' >&2; exit 70");
         var answer = Plan();
         Assert.That((answer.ExitCode, answer.Errors), Is.EqualTo((exitCode, "")), answer.ToString());
-        foreach (var id in ids)
-            Assert.That(answer.Output, Does.Contain($"({id})"));
+        Assert.That(
+            answer.Output.Split('\n').Where(line => line.StartsWith("Refused", StringComparison.Ordinal)),
+            Has.Exactly(1).Items.And.All.EndWith($"({id})"));
     }
 
     [Test]
@@ -85,9 +86,9 @@ internal sealed partial class PlanTests
         Assert.That(asked, Is.EquivalentTo(new Dictionary<string, int>
         {
             ["crm_mon"] = 1,
-            // 7 for the nodes alone, 2 to choose the first one, and 8 for a rollout over the two nodes on which a patch
-            // is due.
-            ["crm_simulate"] = 17,
+            // 7 for the nodes alone, 6 for their whole drains, 2 to choose the first one, and 8 for a rollout over the
+            // two nodes on which a patch is due.
+            ["crm_simulate"] = 23,
             ["cibadmin"] = 5,
             ["crm_node"] = 2,
             ["crmadmin"] = 1,

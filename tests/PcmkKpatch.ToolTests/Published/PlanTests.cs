@@ -51,12 +51,12 @@ internal sealed partial class PlanTests : IDisposable
                     "Expect   4 interruptions: 1 of db, 1 of pinned, 1 of stack, 1 of web\n",
                     "Trial    n2 carries db, vm, web for 60 s after its run, while n1 waits drained and unpatched\n",
                     "When     now, and at any time\n",
-                    "Takes    about 12 min a node, estimated from the parameters; 25 min for all 2\n",
+                    "Takes    about 80 s a node, estimated from the parameters; 4 min for all 2\n",
                     "Quorum   without this node, 2 of 3 votes remain; quorum requires 2\n",
                     "Kernel   n1, n2, n3: it is not known whether the reboot can wait: ",
-                    "\nn1 (this node): kernel 5.14.0-1, no patch in force; kpatch_1_2 is due\n",
-                    "  Drain    web to n2; disk, address to n3; vm to n2 without a stop; db promoted on n2; "
-                        + "pinned runs nowhere; its instances of lock, db stop\n",
+                    "n1 (this node): kernel 5.14.0-1, no patch in force; kpatch_1_2 is due\n",
+                    "  Drain    web to n2; disk, address to n3; vm to n2 without a stop; db demoted on n1; "
+                        + "db promoted on n2; pinned runs nowhere; its instances of lock, db stop\n",
                     "  Crash    web, vm to n2; disk, address to n3; db promoted on n2; pinned runs nowhere; its "
                         + "instances of lock, db stop\n",
                     "\nn2: kernel 5.14.0-1, kpatch_1_1 in force; a patch is due (state: due)\n",
@@ -79,7 +79,7 @@ internal sealed partial class PlanTests : IDisposable
             Is.EqualTo(("ready", "n1", true)));
         Assert.That(
             (root.GetProperty("estimated_seconds").GetInt64(), root.GetProperty("estimated_seconds_of_all").GetInt64()),
-            Is.EqualTo((720, 1500)));
+            Is.EqualTo((80, 222)));
         Assert.That(root.GetProperty("when").GetProperty("now").GetBoolean());
         var node = Node(root, "n1");
         Assert.That(
@@ -130,7 +130,7 @@ internal sealed partial class PlanTests : IDisposable
         Assert.That(
             answer.Output,
             Does.Contain("Plan     no patch is due on n2, n3, n1\n")
-                .And.Contain("\nn1 (this node): kernel 5.14.0-1, no patch in force; no patch is due\n"));
+                .And.Contain("n1 (this node): kernel 5.14.0-1, no patch in force; no patch is due\n"));
         Want($"window={Sandbox.ClosedWindow}\n");
         Assert.That(Plan().Output, Does.Contain("(schedule.window)\n  To do "));
     }
@@ -250,7 +250,7 @@ internal sealed partial class PlanTests : IDisposable
         Assert.That(answer.ExitCode, Is.EqualTo(2), answer.ToString());
         Assert.That(
             answer.Output,
-            Does.StartWith("Plan     no run could begin now").And.Contain(
+            Does.Contain("\nPlan     no run could begin now").And.Contain(
                 "\nRefused  kpatch-clone is disabled, so no run starts (agent.disabled)\n"
                     + "  Type   pcs resource enable kpatch-clone\n"));
     }
@@ -281,7 +281,7 @@ internal sealed partial class PlanTests : IDisposable
         Assert.That(
             answer.Output,
             Does.Contain("could begin now on n2; not on n1\n").And.Contain("Order    n2 (likely)\n")
-                .And.Contain("  Refused  anna has put n1 on hold: audit (schedule.hold)"));
+                .And.Contain("\nRefused  anna has put n1 on hold: audit (schedule.hold)"));
         _cib.HoldAll("freeze");
         Assert.That(
             Plan().Output,

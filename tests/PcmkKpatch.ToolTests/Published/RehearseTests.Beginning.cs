@@ -24,7 +24,7 @@ internal sealed partial class RehearseTests
         _cib.Publish("n1", ("standby", "off"));
         var answer = Rehearse();
         Assert.That((answer.ExitCode, Requested()), Is.EqualTo((2, (string?)null)), answer.ToString());
-        Assert.That(answer.Output, Does.Contain("Refused  n1: ").And.Contain("(drain.standby-off)"));
+        Assert.That(answer.Output, Does.Contain("Refused  n1 ").And.Contain("(drain.standby-off)"));
     }
 
     // A rehearsal loads nothing.

@@ -129,14 +129,14 @@ internal sealed partial class RehearseTests : IDisposable
         Assert.That(
             answer.Output,
             Does.StartWith("Rehearse the rehearsal did not begin. Fix these problems first:\nRefused  ")
-                .And.Contain("Refused  n1: ").And.Contain("(drain.stranded)")
+                .And.Contain("Refused  while n1 ").And.Contain("(drain.stranded)")
                 .And.Not.Contain("schedule.hold"));
         Assert.That(_cib.Text, Is.EqualTo(before));
         using var report = JsonDocument.Parse(Rehearse("--json").Output);
         Assert.That(
             (Text(report.RootElement, "outcome"), report.RootElement.GetProperty("refused").GetArrayLength()),
-            Is.EqualTo(("refused", 2)),
-            "the drain and the crash");
+            Is.EqualTo(("refused", 1)),
+            "the crash follows from the drain");
     }
 
     [TestCase("n3", "n3 is unclean (cluster.unclean)")]
@@ -161,8 +161,7 @@ internal sealed partial class RehearseTests : IDisposable
         var answer = Rehearse();
         Assert.That(
             answer.Output,
-            Does.Contain("the agent is not started on n2 (rehearsal.no-agent)")
-                .And.Contain("the agent is not started on n1 (rehearsal.no-agent)"));
+            Does.Contain("the agent is not started on n2. The same holds for n1 (rehearsal.no-agent)"));
         Assert.That((answer.ExitCode, Requested()), Is.EqualTo((2, (string?)null)));
     }
 
@@ -202,7 +201,7 @@ internal sealed partial class RehearseTests : IDisposable
             status,
             Does.Match(@"^Rollout  n2 is in a rehearsal \(since ")
                 .And.Contain($"\nRehearse 3f2a by anna since {s_request.Since}; not finished on: n2, n3\n")
-                .And.Match(@"\n  n3 .*  waiting token\.missing: no rollout is allowed\n"));
+                .And.Match(@"\n  n3 .*  waiting\n"));
         Assert.That(Verb("plan").Output, Does.Contain("(rehearsal.under-way)"));
         using var json = JsonDocument.Parse(Verb("status", "--json").Output);
         Assert.That(
@@ -289,7 +288,7 @@ internal sealed partial class RehearseTests : IDisposable
             Assert.That(Requested(), Is.EqualTo("rehearsal v2 of everything"));
         }
 
-        Assert.That(Verb("status").Output, Does.Contain($"Rehearse {Why}\n"));
+        Assert.That(Verb("status").Output.Replace("\n         ", " "), Does.Contain($"Rehearse {Why}\n"));
     }
 
     [Test]
