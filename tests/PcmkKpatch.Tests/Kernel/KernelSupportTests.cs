@@ -88,7 +88,9 @@ public sealed class KernelSupportTests
     [TestCase("5.14.0-362.10", "5.14.0-362.9", true)]
     [TestCase("6.1", "5.14", true)]
     [TestCase("5.14.0-362.8", "5.14.0-362.8.1", false)]
-    [TestCase("5.14.0-362.8.el9", "5.14.0-362.8.el8", false)]
+    [TestCase("5.14.0-362.8.el9", "5.14.0-362.8.el8", true)]
+    [TestCase("6.8-5", "6.8.1-1", false)]
+    [TestCase("6.08", "6.8", false)]
     [TestCase("5.9", "5.14", false)]
     public void version_numbers_are_compared_as_numbers(string left, string right, bool newer) =>
         Assert.That(KernelRelease.Parse(left)!.IsNewerThan(KernelRelease.Parse(right)!), Is.EqualTo(newer));
@@ -104,10 +106,24 @@ public sealed class KernelSupportTests
     [TestCase("6.1.0-50-amd64", "6.12.117+deb13-amd64", false)]
     [TestCase("5.14.21-150500.55.39-default", "5.14.21-150500.55.7-default", true)]
     [TestCase("5.14.0-503.23.1.el9_5.x86_64+rt", "5.14.0-427.13.1.el9_4.x86_64", false)]
+    [TestCase("5.14.0-362.24.1.el9_3.0.1.x86_64", "5.14.0-362.24.1.el9_3.x86_64", true)]
+    [TestCase("5.14.0-362.24.1.el9_3.x86_64", "5.14.0-362.24.1.el9_3.0.1.x86_64", false)]
+    [TestCase("5.14.0-362.24.1.el9_3.0.10.x86_64", "5.14.0-362.24.1.el9_3.0.9.x86_64", true)]
+    [TestCase("5.14.0-362.24.1.0.1.el9_3.x86_64", "5.14.0-362.24.1.el9_3.x86_64", true)]
+    [TestCase("6.12.57+deb13+1-amd64", "6.12.57+deb13-amd64", true)]
+    [TestCase("6.12.57+deb13-amd64", "6.12.57+deb13+1-amd64", false)]
+    [TestCase("6.12.57+deb13-amd64", "6.12.57+deb12-amd64", true)]
+    [TestCase("6.1.0-0.deb11.50-amd64", "6.1.0-0.deb11.49-amd64", true)]
     [TestCase("6.12.1+", "6.12.0+", true)]
     [TestCase("linux", "6.12.0", false)]
     public void a_kernel_is_only_newer_than_one_of_the_same_kind(string release, string than, bool newer) =>
         Assert.That(KernelRelease.IsNewer(release, than), Is.EqualTo(newer));
+
+    [TestCase("4.18.0-513.el8.x86_64", "4.18.0-513.5.1.el8_9.x86_64", true)]
+    [TestCase("4.18.0-513.5.1.el8_9.x86_64", "4.18.0-553.5.1.el8_10.x86_64", false)]
+    [TestCase("5.14.0-503.el9.x86_64", "5.14.0-511.el9.x86_64", true)]
+    public void the_minor_release_is_recognised(string one, string other, bool isSame) =>
+        Assert.That(KernelRelease.IsSameMinor(one, other), Is.EqualTo(isSame));
 
     private static SupportTable Read(string text)
     {
