@@ -16,7 +16,13 @@ public sealed record ClusterStart(
 
     /// <summary>A known null means that sbd does not start at boot, or starts without a delay.</summary>
     public Fact<SbdDelay?> SbdDelay { get; init; } = Fact.Known<SbdDelay?>(null);
+
+    /// <summary>A known null means that the next kernel has all modules that are in use.</summary>
+    public Fact<MissingModules?> MissingModules { get; init; } = Fact.Known<MissingModules?>(null);
 }
+
+/// <summary>Kernel modules that are loaded now, but that the kernel of the next boot does not have.</summary>
+public sealed record MissingModules(string Kernel, IReadOnlyList<string> Names);
 
 /// <summary>A delayed start of sbd.</summary>
 /// <param name="Delay">How long sbd waits.</param>
