@@ -17,7 +17,7 @@ public static partial class Catalogue
     public static readonly IssueKind HanaScaleOut = new(
         "hana.scale-out",
         "{node} is part of the SAP HANA scale-out system {resource}: a standby stops the database of its whole site, "
-            + "which on the primary site means an outage or a takeover",
+            + "which on the primary site means an outage or a takeover. The agent also does not recognise our standby",
         "patch without a drain: pcs resource update kpatch drain=none rollback=. Or accept the risk: add "
             + "hana.scale-out=warn to gates, and repeat what is set there: pcs resource update kpatch gates=…. "
             + SeeHana)
