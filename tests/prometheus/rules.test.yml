@@ -222,6 +222,24 @@ tests:
           - exp_labels: {job: node, node: n1, severity: info}
             exp_annotations: *reboot
 
+  - name: the live patches of one node have ended, as two nodes report
+    interval: 1m
+    input_series:
+      - series: 'pcmk_kpatch_node_patches_ended{job="node", instance="a", node="n1", newest="5.14.0-2"}'
+        values: '1x150'
+      - series: 'pcmk_kpatch_node_patches_ended{job="node", instance="b", node="n1", newest="5.14.0-2"}'
+        values: '1x150'
+      - series: 'pcmk_kpatch_node_patches_ended{job="node", instance="a", node="n2", newest=""}'
+        values: '0x150'
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: PcmkKpatchPatchesEnded
+        exp_alerts:
+          - exp_labels: {job: node, node: n1, severity: warning}
+            exp_annotations:
+              summary: The kernel of n1 gets no more live patches, or probably does not.
+              description: "See why, and which kernel to install: run pcmk-kpatch status."
+
   - name: the end of life of a kernel is near, and that of another one is not
     interval: 1m
     input_series:

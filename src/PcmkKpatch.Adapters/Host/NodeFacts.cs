@@ -63,6 +63,9 @@ internal static class PackageList
             : throw new ToolFailedException("rpm -q -a", 0, "it lists no packages");
     }
 
+    /// <summary>False if dpkg manages that kernel.</summary>
+    public static bool IsFromRpm(string release) => KernelRelease.Parse(release)?.Minor is not null || !UsesDpkg();
+
     /// <summary>True if dpkg manages the packages of this node. Reads only as far as the first of them.</summary>
     public static bool UsesDpkg() => Tool.Find("dpkg-query") is not null && File.Exists(DpkgStatus)
         && File.ReadLines(DpkgStatus).Any(line => line.StartsWith("Status: ", StringComparison.Ordinal)

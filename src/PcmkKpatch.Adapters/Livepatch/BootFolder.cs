@@ -254,7 +254,11 @@ internal static class SupportFile
             : new KernelSupport(SupportState.Unknown, error);
     }
 
-    /// <summary>The dates on which support ends. Only the administrator's file has some.</summary>
+    /// <summary>Your dates on which support ends.</summary>
     public static Fact<EndOfLife> ReadEndOfLife() =>
         Files.ReadTable<EndOfLife>(Paths.EndOfLife, EndOfLife.Parse) ?? Fact.Known(EndOfLife.Empty);
+
+    /// <summary>Your severities of CVEs.</summary>
+    public static Fact<CveSeverities> ReadSeverities() =>
+        Files.ReadTable<CveSeverities>(Paths.CveSeverities, CveSeverities.Parse) ?? Fact.Known(CveSeverities.Empty);
 }

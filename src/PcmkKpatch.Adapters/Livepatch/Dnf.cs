@@ -12,12 +12,11 @@ internal static class Dnf
     /// <summary>Why a version that you have locked out cannot be installed.</summary>
     public const string VersionLocked = "\"dnf versionlock\" or an exclude does not allow it";
 
+    /// <summary>You may keep kernels and live patches out of regular updates. That must not hide them here.</summary>
+    public const string WithExcluded = "--disableexcludes=all";
+
     private const string ExitOnLock = "--setopt=exit_on_lock=True";
     private const string FromCache = "--cacheonly";
-
-    // excludepkgs=kpatch-patch* in dnf's configuration keeps live patches out of regular updates. It must not hide them
-    // from a rollout.
-    private const string WithExcluded = "--disableexcludes=all";
 
     // Red Hat's repositories let dnf use its metadata for a day. Each node would see a new patch at another time.
     private const string Refresh = "--refresh";
@@ -26,7 +25,7 @@ internal static class Dnf
     private static readonly TimeSpan s_queryDeadline = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_changeDeadline = TimeSpan.FromMinutes(10);
 
-    // A self-check asks the cache four times. It has five minutes, and must also publish its results if dnf hangs.
+    // A self-check has five minutes, and must also publish its results if dnf hangs.
     private static readonly TimeSpan s_cacheDeadline = TimeSpan.FromSeconds(45);
 
     // Without the package's scriptlets, because they would load and persist the patch at once. Without repositories, so
@@ -61,17 +60,6 @@ internal static class Dnf
         var answer = Tool.TryRun("dnf", arguments, deadline);
         return answer.ExitCode == 0 ? answer : throw Failed(arguments, answer);
     }
-
-    /// <summary>The same according to the metadata that dnf has, however old it is. Downloads nothing.</summary>
-    public static IReadOnlyList<PackageId> CachedOffers(string release) =>
-        Query(PatchesFor(release), WithExcluded, FromCache);
-
-    /// <summary>The newest kernel according to the metadata that dnf has. Downloads nothing.</summary>
-    public static IReadOnlyList<string> CachedKernels() =>
-    [
-        .. Query("kernel-core", WithExcluded, FromCache)
-            .Select(kernel => $"{kernel.Version}-{kernel.Release}.{kernel.Arch}"),
-    ];
 
     /// <summary>
     /// The installed package with live patches for that kernel that "dnf update" replaces by a newer one. Null if there

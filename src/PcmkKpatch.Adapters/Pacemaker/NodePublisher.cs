@@ -34,6 +34,10 @@ internal sealed class NodePublisher(IHost host) : IPublisher
     public void Publish(NodeState state, Func<bool> onlyIf) =>
         NodeAttributes.Publish(new Dictionary<string, string> { [AttributeNames.State] = state.ToAttribute() }, onlyIf);
 
+    /// <summary>Publishes whether the reboot can wait, if the cluster is idle.</summary>
+    public static void PublishReboot(string text) => NodeAttributes.Publish(
+        new Dictionary<string, string> { [AttributeNames.Reboot] = text }, onlyIf: PacemakerCluster.IsIdle);
+
     public bool PublishAll(KernelView kernel, string? rehearsed, NodeState state, Func<bool> onlyIf)
     {
         var patches = kernel.InForce;

@@ -137,8 +137,7 @@ public static partial class Catalogue
     public static readonly IssueKind KernelNoPatches = new(
         "kernel.no-patches",
         "no package contains live patches for {kernel}",
-        "boot a kernel that has them: dnf repoquery --disableexcludes=all 'kpatch-patch-*'. If dnf's metadata is old: "
-            + "dnf makecache")
+        "boot a kernel that has them; " + SeeKernels + ". If dnf's metadata is old: dnf makecache --refresh")
     { Severity = Severity.Warning };
 
     public static readonly IssueKind KernelOnlyEmptyPatch = new(
@@ -158,12 +157,12 @@ public static partial class Catalogue
     public static readonly IssueKind KernelPatchesUnknown = new(
         "kernel.patches-unknown",
         "it is unknown whether live patches for {kernel} exist: {reason}",
-        "see: dnf repoquery --disableexcludes=all --whatprovides 'kpatch-patch = {kernel}'")
-    { Severity = Severity.Warning };
+        "get dnf's current metadata")
+    { Command = "dnf makecache --refresh", Severity = Severity.Warning };
 
     public static readonly IssueKind KernelNoDnf = new(
         "kernel.no-dnf",
-        "dnf is not installed, so it is unknown whether live patches for {kernel} exist",
+        "dnf does not manage {kernel}, so it is unknown whether live patches for it exist",
         "ask your vendor")
     { Severity = Severity.Note };
 
@@ -177,7 +176,7 @@ public static partial class Catalogue
     public static readonly IssueKind KernelNextWithoutPatches = new(
         "kernel.next-without-patches",
         "this node starts {kernel} at its next boot, and no live patch for it is known: {reason}",
-        "install a kernel that has them: dnf repoquery --disableexcludes=all 'kpatch-patch-*'")
+        "install a kernel that has them; " + SeeKernels)
     { IsSettable = true, Level = GateLevel.Warn, ActionRequired = true };
 
     public static readonly IssueKind KernelNextOlder = new(

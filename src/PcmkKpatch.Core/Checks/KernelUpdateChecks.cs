@@ -19,6 +19,9 @@ public sealed record KernelsView
     /// <summary>What dnf offers for the running kernel. A known null means that dnf is not installed.</summary>
     public required Fact<IReadOnlyList<OfferedPatch>?> Offered { get; init; }
 
+    /// <summary>What dnf's metadata says about the future of these patches. Null if it cannot be read.</summary>
+    public PatchStream? Stream { get; init; }
+
     /// <summary>You install the patches of this node, and there is none for the running kernel.</summary>
     public required bool IsPatchMissing { get; init; }
 }
@@ -59,6 +62,18 @@ public static class KernelUpdateChecks
         return text;
     }
 
+    /// <summary>Important CVEs that no live patch will fix, and a list of severities that cannot be used.</summary>
+    /// <param name="need">The answer of the last self-check. Null if it is about another kernel or patch.</param>
+    /// <param name="severities">Your list.</param>
+    public static IEnumerable<Issue> CheckCves(RebootNeed? need, Fact<CveSeverities> severities)
+    {
+        if (severities.Unknown is { } unknown)
+            yield return Catalogue.CveSeveritiesUnknown.With(unknown);
+        // If the patches have ended, that is the cause, and it has its own finding.
+        if (need is { HasSevereCves: true, HaveEnded: false, NextStep: { } step })
+            yield return Catalogue.KernelCvesOpen.With(need.Sentence, step);
+    }
+
     private static IEnumerable<Issue> CheckTaint(KernelView running)
     {
         if (Taint.NewTrouble(0, running.Taint) is { Count: > 0 } signs)
@@ -67,16 +82,22 @@ public static class KernelUpdateChecks
 
     private static IEnumerable<Issue> CheckOffers(string release, KernelsView view)
     {
+        Issue WithKernel(Issue issue) => Catalogue.WithKernelToInstall(issue, view.Stream?.FindKernelToInstall());
         if (!view.Offered.IsKnown(out var offers, out var unknown))
-            yield return Catalogue.KernelPatchesUnknown.With(release, unknown);
-        else if (offers is null)
-            yield return Catalogue.KernelNoDnf.With(release);
-        else if (offers.Count == 0)
-            yield return Catalogue.KernelNoPatches.With(release);
-        else if (offers.All(offer => offer.IsEmpty))
-            yield return Catalogue.KernelOnlyEmptyPatch.With(release, offers[0].Name);
-        else if (view.IsPatchMissing)
-            yield return Catalogue.KernelPatchNotInstalled.With(release);
+            return [Catalogue.KernelPatchesUnknown.With(release, unknown)];
+        if (offers is null)
+            return [Catalogue.KernelNoDnf.With(release)];
+        if (offers.Count == 0)
+            return [WithKernel(Catalogue.KernelNoPatches.With(release))];
+        List<Issue> issues = view.Stream switch
+        {
+            { WhyEnded: { } why } => [WithKernel(Catalogue.KernelPatchesEnded.With(release, why))],
+            { IsEnding: true } => [WithKernel(Catalogue.KernelPatchesEnding.With(release, $"{view.Stream.End:O}"))],
+            _ => [],
+        };
+        if (offers.All(offer => offer.IsEmpty))
+            return issues.Count > 0 ? issues : [Catalogue.KernelOnlyEmptyPatch.With(release, offers[0].Name)];
+        return view.IsPatchMissing ? [.. issues, Catalogue.KernelPatchNotInstalled.With(release)] : issues;
     }
 
     private static IEnumerable<Issue> CheckInstalled(string release, KernelsView view)

@@ -54,6 +54,16 @@ public static class RebootChecks
             yield return Catalogue.RebootWithoutPatch.With(node, planned.To, reason);
     }
 
+    /// <summary>What you are told about the answer of a node: each of these once for a kernel.</summary>
+    public static IEnumerable<Notice> FindNotices(RebootNeed need, string node, string kernel)
+    {
+        var why = need.NextStep is { } step ? $"{need.Sentence}. To do: {step}" : need.Sentence;
+        if (need.HaveEnded)
+            yield return new Notice(Event.PatchesEnded, node, why) { Problem = kernel };
+        if (need.HasSevereCves || need is { Answer: RebootAnswer.Reboot, HaveEnded: false })
+            yield return new Notice(Event.RebootAdvised, node, why) { Problem = $"{kernel} {need.Answer.Word()}" };
+    }
+
     /// <summary>With reboot=needed, it must be known whether the reboot can wait.</summary>
     public static IEnumerable<Issue> CheckNeed(Policy policy, ClusterView view, DateTimeOffset now)
     {

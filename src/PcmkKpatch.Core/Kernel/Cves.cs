@@ -60,15 +60,12 @@ public sealed record FixedCves(IReadOnlyList<string> Ids, string? After)
         return -1;
     }
 
-    // kpatch_5_14_0_362_8_1_1_2 has version 1, release 2. It must differ from the patch only in the release.
-    private static string? VersionOf(string name, string patch)
-    {
-        if (name.Split('_') is not [_, .., var version, var release] || !IsNumber(version) || !IsNumber(release))
-            return null;
-        var end = name.LastIndexOf('_');
-        var isSameFamily = patch.LastIndexOf('_') == end && string.CompareOrdinal(name, 0, patch, 0, end) == 0;
-        return isSameFamily ? $"{version}-{release}" : null;
-    }
+    // kpatch_5_14_0_362_8_1_1_2 has version 1, release 2. It must differ from the patch only in these.
+    private static string? VersionOf(string name, string patch) =>
+        name.Split('_') is [_, .., var version, var release] words && IsNumber(version) && IsNumber(release)
+        && words.SkipLast(2).SequenceEqual(patch.Split('_').SkipLast(2))
+            ? $"{version}-{release}"
+            : null;
 
     private static bool IsNumber(string word) => word.Length is > 0 and < 9 && word.All(char.IsAsciiDigit);
 
@@ -90,26 +87,31 @@ public enum CveSeverity
     Critical,
 }
 
-/// <summary>
-/// The severities of CVEs. You write this file, because neither a changelog nor an advisory has the severity of a
-/// single CVE.
-/// </summary>
+/// <summary>Your severities of single CVEs. They override that of an advisory, which is about all its CVEs.</summary>
 public sealed class CveSeverities
 {
-    /// <summary>The first line that is not a comment.</summary>
+    /// <summary>The line that names the format.</summary>
     public const string Head = "cve-severities 1";
 
-    private const string Others = "others";
+    public const string File = "/etc/pcmk-kpatch/cve-severities";
+
+    private const string Others = "OTHERS";
+
+    private static readonly Dictionary<string, CveSeverity> s_words =
+        Enum.GetValues<CveSeverity>().ToDictionary(severity => severity.Word(), StringComparer.OrdinalIgnoreCase);
+
     private readonly Dictionary<string, CveSeverity> _severities;
 
     private CveSeverities(Dictionary<string, CveSeverity> severities) => _severities = severities;
+
+    public static CveSeverities Empty { get; } = new([]);
 
     /// <summary>Reads lines like "CVE-2025-21756 important". "others low" is about all that are not listed.</summary>
     /// <returns>Null if any line is wrong. Then <paramref name="error"/> says which, and what to write.</returns>
     public static CveSeverities? Parse(string text, out string? error)
     {
         var severities = new Dictionary<string, CveSeverity>(StringComparer.Ordinal);
-        error = AdminText.CheckTable(text, Head, words => Add(words, severities));
+        error = ListFile.Read(text, Head, IsEntry, words => Add(words, severities));
         return error is null ? new CveSeverities(severities) : null;
     }
 
@@ -119,16 +121,25 @@ public sealed class CveSeverities
             ? severity
             : null;
 
+    /// <summary>The file has a line for this very CVE.</summary>
+    public bool Lists(string cve) => _severities.ContainsKey(cve);
+
+    private static bool IsEntry(string[] words) => ListFile.Is(words[0], Others)
+        || (words is [_, var severity] && s_words.ContainsKey(severity))
+        || Array.Exists(words, word => word.ToUpperInvariant() is ['C', 'V', 'E', '-', >= '0' and <= '9', ..]);
+
     private static string? Add(string[] words, Dictionary<string, CveSeverity> severities)
     {
-        var isName = words[0] == Others || (CveText.FindAll(words[0]) is [var id] && id == words[0]);
-        // TryParse also takes numbers.
-        if (!isName || words.Length != 2 || !char.IsAsciiLetter(words[1][0])
-            || !Enum.TryParse<CveSeverity>(words[1], ignoreCase: true, out var severity))
+        var name = words[0].ToUpperInvariant();
+        var isName = name == Others || (CveText.FindAll(name) is [var id] && id == name);
+        if (!isName || words.Length != 2 || !s_words.TryGetValue(words[1], out var severity))
         {
-            return "write a CVE or others, then low, moderate, important or critical: CVE-2025-21756 important";
+            return $"{AdminText.Quote(string.Join(' ', words))}: write a CVE or others, then low, moderate, important "
+                + "or critical: CVE-2025-21756 important";
         }
 
-        return severities.TryAdd(words[0], severity) ? null : $"{AdminText.Quote(words[0])} is listed twice";
+        return severities.TryAdd(name, severity) || severities[name] == severity
+            ? null
+            : $"{AdminText.Quote(words[0])} is listed as {severities[name].Word()} and as {severity.Word()}";
     }
 }

@@ -10,4 +10,39 @@ public sealed record OfferedKernel(string Release, DateOnly Built);
 /// <param name="Name">The package, with its version.</param>
 /// <param name="Module">The name of its patch. Null if the package is still empty.</param>
 /// <param name="Built">When it was built.</param>
-public sealed record PatchPackage(string Kernel, string Name, string? Module, DateOnly Built);
+public sealed record PatchPackage(string Kernel, string Name, string? Module, DateOnly Built)
+{
+    /// <summary>kpatch-patch-5_14_0-362_8_1-1-3.el9_3.x86_64 has the module kpatch_5_14_0_362_8_1_1_3.</summary>
+    public static string ModuleIn(string package) => package.Split(".el")[0]
+        .Replace("kpatch-patch-", "kpatch-", StringComparison.Ordinal).Replace('-', '_').Replace('.', '_');
+}
+
+/// <summary>What dnf's metadata says about the kernels of the running kind, and about live patches.</summary>
+/// <param name="Kernels">Every version that the repositories still have.</param>
+/// <param name="Patches">Every version, for any kernel.</param>
+/// <param name="Date">
+/// When the repository made the metadata, or when dnf last asked for newer one, whichever is earlier. Null if no
+/// repository is enabled.
+/// </param>
+public sealed record KernelOffers(
+    IReadOnlyList<OfferedKernel> Kernels, IReadOnlyList<PatchPackage> Patches, DateOnly? Date)
+{
+    /// <summary>Metadata that is older than this proves nothing about today.</summary>
+    public const int LastsDays = 30;
+
+    public bool IsCurrent(DateOnly today) => Date?.AddDays(LastsDays) >= today;
+}
+
+/// <summary>The CVEs that one version of the kernel fixes, according to its vendor.</summary>
+/// <param name="Id">For example RHSA-2024:0461.</param>
+/// <param name="Kernel">The release of the kernel.</param>
+/// <param name="Date">When it was last changed.</param>
+/// <param name="Cves">Its CVEs.</param>
+public sealed record Advisory(string Id, string Kernel, DateOnly Date, IReadOnlyList<string> Cves)
+{
+    /// <summary>It is about security. Other advisories fix bugs or add features, and rarely name a CVE.</summary>
+    public bool IsSecurity { get; init; }
+
+    /// <summary>That of its worst CVE. dnf does not know which one that is. Null if it has none.</summary>
+    public CveSeverity? Severity { get; init; }
+}

@@ -144,6 +144,14 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event NodesDiffer = new(
         "adb9c40052b34e2296bd3aa2abe0331c", "nodes-differ", NoticeLevel.Warning, Lasts: true);
 
+    /// <summary>The live patches for the kernel of a node have ended, or have probably ended.</summary>
+    public static readonly Event PatchesEnded = new(
+        "6f0c1d5be8a34f7d9b2a47c3e15d80a6", "patches-ended", NoticeLevel.Warning, Lasts: true);
+
+    /// <summary>A node needs a newer kernel, or may need one, because live patches are not enough.</summary>
+    public static readonly Event RebootAdvised = new(
+        "c29e74a1f05b4e68a3d7916b58c4f2e0", "reboot-advised", NoticeLevel.Warning, Lasts: true);
+
     /// <summary>An administrator placed a hold on one node or on all nodes.</summary>
     public static readonly Event HoldPlaced = new(
         "a6c6ba4a4a914f0d94a2e0f4706faac2", "hold-placed", NoticeLevel.Notice);

@@ -3,6 +3,20 @@ namespace PcmkKpatch.Commands;
 /// <summary>Finds what only this node can check: its kernel, files and services.</summary>
 internal static class SelfCheck
 {
+    // dnf needs seconds, so a process asks it once.
+    private static Fact<KernelOffers?>? s_metadata;
+
+    /// <summary>What dnf's metadata says about the kernels of the running kind, and about all live patches.</summary>
+    /// <param name="release">The running kernel.</param>
+    /// <param name="mayDownload">If dnf has no metadata, it downloads it.</param>
+    public static Fact<KernelOffers?> ReadMetadata(string release, bool mayDownload = false)
+    {
+        s_metadata ??= FactReader.Try(() => RebootReader.ReadOffers(release));
+        if (mayDownload && DnfCache.IsEmpty(s_metadata.Unknown) && Attempt.Run(DnfCache.Fill) is null)
+            s_metadata = FactReader.Try(() => RebootReader.ReadOffers(release));
+        return s_metadata;
+    }
+
     /// <param name="ports">This node.</param>
     /// <param name="policy">The agent's parameters.</param>
     /// <param name="next">What <see cref="ReadNextView"/> returned.</param>
@@ -14,27 +28,31 @@ internal static class SelfCheck
             Running = running,
             Next = ReadNextKernel(ports),
             Installed = FactReader.Try(InstalledKernels.Read),
-            // dnf needs seconds, and the next boot usually starts the running kernel.
-            Offered = next.OrNull() is { } nextBoot && nextBoot.Release == running.OrNull()?.Release
-                ? nextBoot.Offered
-                : FactReader.Try(() => ReadOffers(running, policy)),
+            Offered = FactReader.Try(() => ReadOffers(running, policy)),
+            Stream = running.OrNull() is { } known ? ReadStream(known.Release) : null,
             IsPatchMissing = IsPatchMissing(ports, policy, running.OrNull()),
         };
+        var triggers = FactReader.Try(RpmTriggers.Read);
         var kpatch = new KpatchView
         {
+            Triggers = triggers,
             Utility = FactReader.Try(KpatchUtility.Version),
             Service = FactReader.Try(() => SystemdUnits.Read("kpatch.service")),
-            InUpdates = FactReader.Try(() => FindInUpdates(running.OrNull())),
+            // With the triggers, "dnf update" is safe.
+            InUpdates = FactReader.Try(() => triggers.IsKnown(out var state, out _) && state == Triggers.Working
+                ? null
+                : FindInUpdates(running.OrNull())),
         };
         // Without a boot loader, there is nothing to fix.
         var hasNextKernel = BootLoader.IsInstalled || policy.Reboot != KernelReboot.No;
         return KpatchChecks.Check(kpatch, policy)
             .Concat(FindQuarantined(ports))
             .Concat(KernelUpdateChecks.Check(kernels, policy.Levels(policy.Drain)))
+            .Concat(KernelUpdateChecks.CheckCves(ReadLastNeed(running.OrNull()), SupportFile.ReadSeverities()))
             .Concat(running.IsKnown(out var kernel, out _) && hasNextKernel
                 ? NextKernelChecks.Check(kernel.Release, kernels.Offered, next, policy)
                 : [])
-            .Concat(HostChecks.Check(HostReader.Read()))
+            .Concat(HostChecks.Check(HostReader.Read(), triggers))
             .Concat(CheckCibOnDisk());
     }
 
@@ -56,7 +74,9 @@ internal static class SelfCheck
     /// <summary>The kernel that the next boot starts, and its live patches. dnf needs seconds for them.</summary>
     public static Fact<NextKernelView> ReadNextView(NodePorts ports, Policy policy) =>
         FactReader.Try(() => ReadNextKernel(ports).IsKnown(out var release, out var unknown)
-            ? new NextKernelView(release, SupportFile.Find(release), FactReader.Try(() => ReadOffers(release, policy)))
+            ? new NextKernelView(
+                release, SupportFile.Find(release),
+                FactReader.Try(() => ReadOffers(release, ports.Kernel.Read().Release, policy)))
             : throw new FormatException(unknown));
 
     /// <summary>
@@ -97,19 +117,35 @@ internal static class SelfCheck
     {
         if (!running.IsKnown(out var kernel, out var reason))
             throw new ToolFailedException("dnf", null, $"not asked: {reason}");
-        return ReadOffers(kernel.Release, policy);
+        return ReadOffers(kernel.Release, kernel.Release, policy);
     }
 
-    private static IReadOnlyList<OfferedPatch>? ReadOffers(string release, Policy policy)
+    private static IReadOnlyList<OfferedPatch>? ReadOffers(string release, string running, Policy policy)
     {
-        if (Tool.Find("dnf") is null)
+        if (!ReadMetadata(running).IsKnown(out var offers, out var unknown))
+            throw new FormatException(unknown);
+        if (offers is null)
             return null;
         // The cached metadata is too old then.
         if (Packages.LastingProblem(policy.Patch, release) is { } problem)
             throw new FormatException(problem);
-        var packages = Dnf.CachedOffers(release);
-        return [.. packages.Select(package => new OfferedPatch(package.ToString(), package.IsEmpty))];
+        var packages = offers.Patches.Where(patch => patch.Kernel == release);
+        return [.. packages.Select(package => new OfferedPatch(package.Name, IsEmpty: package.Module is null))];
     }
+
+    private static PatchStream? ReadStream(string release)
+    {
+        var isEndKnown = SupportFile.ReadEndOfLife().OrNull()?.OfKernel(release) is not null;
+        return ReadMetadata(release).OrNull() is { } offers
+            ? new PatchStream(release, offers, DateOnly.FromDateTime(DateTime.UtcNow), isEndKnown)
+            : null;
+    }
+
+    // To find it again would take "check" several seconds.
+    private static RebootNeed? ReadLastNeed(KernelView? running) =>
+        running is not null && NodeFacts.Read()?.Reboot is { } text
+            ? RebootNeed.Parse(text, running.Release, running.InForce)
+            : null;
 }
 
 /// <summary>
@@ -139,9 +175,13 @@ internal static class SelfCheckCommand
         if (policy.Persist != Persist.No
             && Attempt.Run(() => new PatchKeeper(ports).KeepPatchesInForce(policy, ports.Kernel.Read())) is { } notKept)
             Terminal.Warn($"the patch in force could not be copied: {notKept}");
+        var reboot = FactReader.Try(() => CheckReboot(ports, policy)).OrNull();
         var next = SelfCheck.ReadNextView(ports, policy);
-        var facts = ReadFacts(ports, policy, next);
+        var facts = ReadFacts(ports, next, reboot);
         facts.Write();
+        // After a rollout, you look at "status". The agent would only publish it in its next monitor.
+        if (reboot is not null && Attempt.Run(() => NodePublisher.PublishReboot(reboot)) is { } notPublished)
+            Terminal.Warn($"whether the reboot can wait was not published yet: {notPublished}");
         var inPatch = FactReader.Try(() => SelfCheck.FindInPatch(ports, policy).ToList());
         var issues = SelfCheck.Find(ports, policy, next).Concat(inPatch.OrNull() ?? []);
         var findings = new NodeFindings(DateTimeOffset.UtcNow, [.. issues]);
@@ -156,7 +196,20 @@ internal static class SelfCheckCommand
         return Exit.NothingToDo;
     }
 
-    private static NodeFacts ReadFacts(NodePorts ports, Policy policy, Fact<NextKernelView> next)
+    // Returns the text to publish.
+    private static string CheckReboot(NodePorts ports, Policy policy)
+    {
+        var running = ports.Kernel.Read();
+        var choice = ports.Kernel.Choose(policy.Patch, running.Release);
+        var isPatchDue = PatchStates.Check(choice, running) == PatchState.Due;
+        var view = RebootReader.Read(running, SelfCheck.ReadMetadata(running.Release, mayDownload: true), isPatchDue);
+        var need = RebootNeed.Check(view, DateOnly.FromDateTime(DateTime.UtcNow));
+        foreach (var notice in RebootChecks.FindNotices(need, ports.Host.NameOfNode(), running.Release))
+            Announce(notice, policy);
+        return need.TextOf(running);
+    }
+
+    private static NodeFacts ReadFacts(NodePorts ports, Fact<NextKernelView> next, string? reboot)
     {
         var packages = FactReader.Try(() =>
         {
@@ -164,16 +217,8 @@ internal static class SelfCheckCommand
             var newest = KernelUpdateChecks.FindNewer(running, InstalledKernels.Read()) ?? running;
             return PackageList.Read(newest).Text;
         });
-        var reboot = FactReader.Try(() =>
-        {
-            var running = ports.Kernel.Read();
-            var choice = ports.Kernel.Choose(policy.Patch, running.Release);
-            var isPatchDue = PatchStates.Check(choice, running) == PatchState.Due;
-            var view = Changelogs.ReadReboot(running, isPatchDue);
-            return RebootNeed.Check(view, DateOnly.FromDateTime(DateTime.UtcNow)).TextOf(running);
-        });
         var whyNoPatches = next.IsKnown(out var kernel, out _) ? NextKernelChecks.FindWhyNoPatches(kernel) : null;
-        return new NodeFacts(packages.OrNull(), kernel?.Release, whyNoPatches, reboot.OrNull());
+        return new NodeFacts(packages.OrNull(), kernel?.Release, whyNoPatches, reboot);
     }
 
     // During a rollout, the nodes always differ for some time.

@@ -48,10 +48,10 @@ public sealed class EndOfLifeTests
     [TestCase("", "it is empty")]
     [TestCase("# nothing\n", "it is empty")]
     [TestCase("end-of-life 2\n", "line 1: ")]
-    [TestCase("kernel 5.14.0-1 2027-05-31\n", "line 1: ")]
+    [TestCase("kernal 5.14.0-1 2027-05-31\n", "line 1: ")]
     [TestCase("end-of-life 1\nkernel 5.14.0-1\n", "line 2: ")]
     [TestCase("end-of-life 1\nmodule x 2027-05-31\n", "line 2: ")]
-    [TestCase("end-of-life 1\n\nkernel 5.14.0-1 31.5.2027\n", "line 3: \"31.5.2027\"")]
+    [TestCase("end-of-life 1\n\nkernel 5.14.0-1 01/02/2027\n", "line 3: \"01/02/2027\"")]
     [TestCase("end-of-life 1\nkernel x 2027-02-30\n", "line 2: \"2027-02-30\"")]
     [TestCase("end-of-life 1\npatch a-b 2027-02-03\npatch a_b 2027-02-04\n", "line 3: \"a_b\"")]
     public void a_malformed_table_is_rejected_completely(string text, string why)
@@ -60,12 +60,33 @@ public sealed class EndOfLifeTests
         Assert.That(error, Does.StartWith(why));
     }
 
-    [Test]
-    public void an_endless_table_is_rejected()
+    [TestCase("kernel 5.14.0-427.13.1.el9_4.x86_64 2027-05-31", true)]
+    [TestCase("kernel 5.14.0-427.13.1.el9_4 2027-05-31", true)]
+    [TestCase("kernel 5.14.0-427.13.1 2027-05-31\nkernel 5.14.0-427.13.1 2027-05-31", true)]
+    [TestCase("kernel 5.14.0-427.13.1 2020-01-01\nkernel 5.14.0-427.13.1.el9_4 2027-05-31", true)]
+    [TestCase("Kind;Name;Last day\r\n\"Kernel\";\"kernel-core-5.14.0-427.13.1.el9_4\";2027-05-31\r\n", true)]
+    [TestCase("kernel 5.14.0-427.13.1.el9_4 May 31, 2027", true)]
+    [TestCase("kernel 5.14.0-427.13 2027-05-31", false)]
+    [TestCase("kernel 5.14.0-427.13.1.el9_4.ppc64le 2027-05-31", false)]
+    public void a_kernel_is_found_if_its_name_is_clear_and_reported_if_not(string table, bool isFound)
     {
-        Assert.That(EndOfLife.Parse(new string('#', 70_000), out var error), Is.Null);
-        Assert.That(error, Is.EqualTo("it is longer than 65536 characters"));
+        const string Release = "5.14.0-427.13.1.el9_4.x86_64";
+        var ends = EndOfLife.Parse(table, out var error);
+        Assert.That(error, Is.Null);
+        var view = Views.Cluster with { Nodes = [Views.Node("a").Publishing(("kpatch-kernel", Release))] };
+
+        Assert.That(ends!.OfKernel(Release), Is.EqualTo(isFound ? new DateOnly(2027, 5, 31) : null));
+        EndOfLife.Check(Fact.Known(ends), view, new(2026, 1, 1)).Expect(isFound ? null : "warning end-of-life.unused");
     }
+
+    [TestCase("kpatch-5_14_0-362_8_1-1-3.ko")]
+    [TestCase("kpatch-patch-5_14_0-362_8_1-1-3.el9_3.x86_64")]
+    public void a_patch_is_found_by_its_file_or_package(string name) => Assert.That(
+        EndOfLife.Parse($"patch {name} 2027-05-31", out _)!.OfPatch("kpatch_5_14_0_362_8_1_1_3"), Is.Not.Null);
+
+    [Test]
+    public void a_line_for_a_former_kernel_is_only_a_note() =>
+        Check($"{Table}\nkernel 4.18.0-1 2020-01-31", "2026-01-01").Expect("note end-of-life.unused");
 
     private static List<Issue> Check(string table, string today)
     {

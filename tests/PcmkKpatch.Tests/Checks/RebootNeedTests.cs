@@ -2,6 +2,7 @@ using NUnit.Framework;
 
 namespace PcmkKpatch.Tests.Checks;
 
+/// <summary>The answer from changelogs, if there are no advisories, and how it is published.</summary>
 public sealed class RebootNeedTests
 {
     private const string Newer = "5.14.0-2";
@@ -12,7 +13,8 @@ public sealed class RebootNeedTests
     {
         Running = Views.Kernel,
         Newer = Fact.Known<string?>(Newer),
-        Offered = Fact.Known<string?>(null),
+        Offers = Fact.Known<KernelOffers?>(null),
+        Advisories = Fact.Unknown<IReadOnlyList<Advisory>>("not read"),
         OfNewer = Package("kernel-core-5.14.0-2", 4, 3, 2, 1),
         OfRunning = Package("kernel-core-5.14.0-1", 1),
         OfPatches = Fact.Known<IReadOnlyList<string>>([Cve(2)]),
@@ -50,12 +52,13 @@ public sealed class RebootNeedTests
     [Test]
     public void without_severities_only_an_empty_list_can_wait()
     {
-        Assert.That(Answer(s_view with { Severities = null }), Is.EqualTo(RebootAnswer.Unknown));
+        Assert.That(Answer(s_view with { Severities = Severities("") }), Is.EqualTo(RebootAnswer.Unknown));
         Assert.That(Answer(s_view with { Severities = Severities($"{Cve(3)} low") }), Is.EqualTo(RebootAnswer.Unknown));
 
-        var need = RebootNeed.Check(s_view with { Severities = null, OfRunning = Package("old", 4, 3, 1) }, s_today);
+        var view = s_view with { Severities = Severities(""), OfRunning = Package("old", 4, 3, 1) };
+        var need = RebootNeed.Check(view, s_today);
         Assert.That((need.Answer, need.Open), Is.EqualTo((RebootAnswer.Wait, 0)));
-        Assert.That(need.Why, Is.EqualTo("no open CVE is known from kernel-core-5.14.0-2 (2026-02-01)"));
+        Assert.That(need.Why, Does.EndWith("(source: the changelog of kernel-core-5.14.0-2 of 2026-02-01)"));
     }
 
     [Test]
@@ -77,17 +80,18 @@ public sealed class RebootNeedTests
         Assert.That(unknown.Select(Answer), Is.All.EqualTo(RebootAnswer.Unknown));
     }
 
-    // You may have excluded kernels from updates.
     [Test]
-    public void without_a_newer_kernel_the_reboot_can_wait_only_if_none_is_offered()
-    {
-        var newest = s_view with { Newer = Fact.Known<string?>(null) };
-        Assert.That(Answer(newest), Is.EqualTo(RebootAnswer.Wait));
-        Assert.That(Answer(newest with { Offered = Fact.Unknown<string?>("x") }), Is.EqualTo(RebootAnswer.Unknown));
+    public void an_old_changelog_does_not_prove_that_the_reboot_can_wait() =>
+        Assert.That(RebootNeed.Check(s_view, s_today.AddYears(1)).Answer, Is.EqualTo(RebootAnswer.Unknown));
 
-        var need = RebootNeed.Check(newest with { Offered = Fact.Known<string?>(Newer) }, s_today);
-        Assert.That((need.Answer, need.Newer), Is.EqualTo((RebootAnswer.Unknown, (string?)null)));
-        Assert.That(need.Why, Does.StartWith(Newer));
+    [Test]
+    public void without_dnf_and_a_newer_kernel_there_is_no_evidence_and_nothing_to_show()
+    {
+        var need = RebootNeed.Check(s_view with { Newer = Fact.Known<string?>(null) }, s_today);
+
+        Assert.That((need.Answer, need.Open), Is.EqualTo((RebootAnswer.Unknown, (int?)null)));
+        Assert.That(need.IsWorthShowing, Is.False);
+        Assert.That(RebootNeed.Check(s_view, s_today).IsWorthShowing);
     }
 
     [Test]
@@ -97,14 +101,14 @@ public sealed class RebootNeedTests
         var view = s_view with { Running = Views.Kernel with { Support = support } };
 
         Assert.That(Answer(view), Is.EqualTo(RebootAnswer.Reboot));
-        Assert.That(Answer(view with { Newer = Fact.Known<string?>(null) }), Is.EqualTo(RebootAnswer.Wait));
+        Assert.That(Answer(view with { Newer = Fact.Known<string?>(null) }), Is.EqualTo(RebootAnswer.Unknown));
     }
 
     [Test]
     public void the_last_day_of_support_is_the_last_day_to_wait()
     {
         var ends = EndOfLife.Parse($"end-of-life 1\nkernel {Views.Kernel.Release} 2026-03-01", out _)!;
-        var view = s_view with { EndOfLife = Fact.Known(ends), Newer = Fact.Known<string?>(null) };
+        var view = s_view with { EndOfLife = Fact.Known(ends) };
         Assert.That(RebootNeed.Check(view, s_today).Answer, Is.EqualTo(RebootAnswer.Wait));
         Assert.That(RebootNeed.Check(view, s_today.AddDays(1)).Answer, Is.EqualTo(RebootAnswer.Reboot));
     }
@@ -125,6 +129,32 @@ public sealed class RebootNeedTests
         Assert.That(RebootNeed.Of(Publishing(text, kernel: Newer)).Answer, Is.EqualTo(RebootAnswer.Unknown));
         Assert.That(RebootNeed.Of(Publishing(text, patch: "kpatch_1_1")).Answer, Is.EqualTo(RebootAnswer.Unknown));
         Assert.That(RebootNeed.Of(Publishing(text) with { Online = false }).Answer, Is.EqualTo(RebootAnswer.Unknown));
+    }
+
+    // Root types the next step, and other users can write the attribute.
+    [TestCase("advice=install-kernel install=5.14.0-2", true)]
+    [TestCase("advice=install-kernel install=5.14.0-2%3Breboot", false)]
+    [TestCase("advice=of-a-later-version install=5.14.0-2", false)]
+    public void only_a_plain_release_becomes_part_of_a_command(string words, bool isUsed)
+    {
+        var need = RebootNeed.Of(Publishing($"reboot kernel=5.14.0-1 patch=none {words} why=x"));
+
+        Assert.That(need.Answer, Is.EqualTo(RebootAnswer.Reboot));
+        Assert.That(need.NextStep?.Contains("5.14.0-2", StringComparison.Ordinal) == true, Is.EqualTo(isUsed));
+    }
+
+    [Test]
+    public void each_advice_has_its_words() => Assert.That(
+        Enum.GetValues<RebootAdvice>().Where(advice => Catalogue.Describe(advice, kernel: null) is null),
+        Is.EqualTo((RebootAdvice[])[RebootAdvice.None]));
+
+    [Test]
+    public void an_answer_that_is_still_to_come_is_not_shown()
+    {
+        var text = RebootNeed.Check(s_view, s_today).TextOf(Views.Kernel);
+
+        Assert.That(RebootNeed.Of(Publishing(text, patch: "kpatch_1_1")).IsWorthShowing, Is.False);
+        Assert.That(RebootNeed.Of(Views.Node("a")).IsWorthShowing, Is.False);
     }
 
     [TestCase("")]

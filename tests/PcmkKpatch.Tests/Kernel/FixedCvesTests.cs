@@ -29,6 +29,16 @@ public sealed class FixedCvesTests
         Assert.That(fixedNow.After, Is.EqualTo("1-2"));
     }
 
+    [Test]
+    public void the_version_of_the_package_may_change_too()
+    {
+        var changelog = $"* Thu Feb 01 2024 A Person <a@b.c> [2-4.el9_3]\n- {{CVE-2024-1086}}\n\n{Changelog}";
+
+        var fixedNow = FixedCves.Of(changelog, "kpatch_5_14_0_362_8_1_2_4", [Patch]);
+
+        Assert.That(fixedNow.Ids, Is.EqualTo((string[])["CVE-2024-1086"]));
+    }
+
     [TestCase]
     [TestCase("kpatch_5_14_0_284_30_1_1_2", TestName = "of another kernel")]
     [TestCase("kpatch_5_14_0_362_8_1_1_1", TestName = "not in the changelog")]

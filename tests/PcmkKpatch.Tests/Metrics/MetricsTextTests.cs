@@ -302,6 +302,9 @@ public sealed class MetricsTextTests
             Open = 2,
             Source = "rpm",
             SourceDate = new(2026, 11, 1),
+            End = new(2026, 11, 1),
+            HaveEnded = true,
+            KernelToInstall = "5.14.0-3",
         };
         var node = Views.Node("a").Publishing(
             ("kpatch-kernel", Views.Kernel.Release),
@@ -313,6 +316,8 @@ public sealed class MetricsTextTests
             text,
             Does.Contain("pcmk_kpatch_node_reboot{node=\"a\",answer=\"reboot\",newer=\"5.14.0-2\"} 1\n")
                 .And.Contain("pcmk_kpatch_node_open_cves{node=\"a\"} 2\n")
+                .And.Contain("pcmk_kpatch_node_patches_ended{node=\"a\",newest=\"5.14.0-3\"} 1\n")
+                .And.Contain("pcmk_kpatch_node_patches_end_timestamp_seconds{node=\"a\"} 1793491200\n")
                 .And.Contain("_source_timestamp_seconds{node=\"a\",source=\"rpm\"} 1793491200\n"));
         Assert.That(text, Does.Not.Contain("node_reboot{node=\"b\""), "its agent is stopped");
     }

@@ -50,6 +50,11 @@ internal sealed class WrittenFormatTests
         Cves = ["CVE-2026-1", "CVE-2026-2"],
         Source = "kernel-core-6.2",
         SourceDate = new DateOnly(2026, 1, 30),
+        HasSevereCves = true,
+        End = new DateOnly(2026, 1, 15),
+        HaveEnded = true,
+        KernelToInstall = "6.3",
+        Advice = RebootAdvice.InstallKernel,
     };
 
     private static readonly FirstSeen s_seen = Constants(typeof(FirstSeen))
@@ -76,7 +81,8 @@ internal sealed class WrittenFormatTests
         ["kpatch-state-1"] = WriteStates,
         ["kpatch-since-1"] = () => [s_seen.Text],
         ["kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
-        ["kpatch-reboot-1"] = () => [.. Words<RebootAnswer>(), s_reboot.TextOf(Views.Kernel with { Release = "6.1" })],
+        ["kpatch-reboot-2"] = () =>
+            [.. Words<RebootAnswer>(), .. Words<RebootAdvice>(), s_reboot.TextOf(Views.Kernel with { Release = "6.1" })],
         ["kpatch-packages-1"] = WritePackages,
         ["kpatch-findings-1"] = WriteFindings,
         ["kpatch-trial-1"] = () =>

@@ -61,6 +61,7 @@ internal static class CurrentProgram
             Newer = "5.14.0-2",
             Open = 2,
             SourceDate = new(2026, 11, 1),
+            End = new(2026, 11, 1),
         };
         NodeView Node(string name, string kernel) => Views.Node(name).Publishing(
             (AttributeNames.Kernel, kernel),

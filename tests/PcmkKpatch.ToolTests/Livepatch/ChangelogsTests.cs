@@ -47,24 +47,10 @@ internal sealed class ChangelogsTests
     public void a_kernel_without_a_package_is_unknown() => Run(() =>
     {
         Assert.That(Shell.Run("rpm", ["-e", "--nodeps", Source]).ExitCode, Is.Zero);
-        Assert.That(Dnf.Offers(Rpms.Kernel), Is.Empty, "dnf has the metadata now");
-        Assert.That(Check(patch: null).Answer, Is.EqualTo(RebootAnswer.Wait), "no newer kernel is installed");
-
-        AddNewerKernel();
+        AddNewerKernel(Newer);
         var need = Check(patch: null);
         Assert.That((need.Answer, need.Open), Is.EqualTo((RebootAnswer.Unknown, (int?)null)));
         Assert.That(need.Why, Does.Contain("is not owned by any package"));
-    });
-
-    [Test]
-    public void a_newer_kernel_that_is_not_installed_is_unknown() => PackageNode.Run(
-        [], [Rpms.KernelCore("362.18.1", isNewer: true)], _ =>
-    {
-        File.Delete("/usr/bin/dpkg-query");
-        Assert.That(Dnf.Offers(Rpms.Kernel), Is.Empty, "dnf has the metadata now");
-        var need = Check(patch: null);
-        Assert.That(need.Answer, Is.EqualTo(RebootAnswer.Unknown));
-        Assert.That(need.Why, Does.StartWith(Newer));
     });
 
     [Test]
@@ -72,24 +58,22 @@ internal sealed class ChangelogsTests
     {
         const string Asked = "/var/lib/rpm-was-asked";
         PackageNode.Tool("rpm", $"touch {Asked}");
-        AddNewerKernel();
-        var need = Check("kpatch_5_14_0_362_8_1_1_3");
-        Assert.That((need.Answer, need.Newer), Is.EqualTo((RebootAnswer.Unknown, Newer)));
-        Assert.That(need.Why, Does.StartWith("Debian's changelogs"));
+        AddNewerKernel("6.1.0-50-amd64");
+        var need = Check("livepatch_fix", "6.1.0-49-amd64");
+        Assert.That((need.Answer, need.Newer), Is.EqualTo((RebootAnswer.Unknown, "6.1.0-50-amd64")));
+        Assert.That(need.Why, Does.Contain("Debian's changelogs"));
         Assert.That(File.Exists(Asked), Is.False);
     });
 
     // Without a package.
-    private static void AddNewerKernel()
+    private static void AddNewerKernel(string release)
     {
-        Directory.CreateDirectory($"/lib/modules/{Newer}");
-        File.WriteAllText($"/lib/modules/{Newer}/vmlinuz", "");
+        Directory.CreateDirectory($"/lib/modules/{release}");
+        File.WriteAllText($"/lib/modules/{release}/vmlinuz", "");
     }
 
     private static void Run(Action test) => PackageNode.Run([Rpms.Patch(3)], [], _ =>
     {
-        // RHEL has no dpkg.
-        File.Delete("/usr/bin/dpkg-query");
         // An upgrade would keep only one of them.
         string[] kernels = [Rpms.KernelCore("362.8.1"), Rpms.KernelCore("362.18.1", isNewer: true)];
         var answer = Shell.Run("rpm", ["--install", "--nodeps", .. kernels]);
@@ -97,16 +81,17 @@ internal sealed class ChangelogsTests
         test();
     });
 
-    private static RebootNeed Check(string? patch)
+    private static RebootNeed Check(string? patch, string? release = null)
     {
         var running = new KernelView
         {
-            Release = Rpms.Kernel,
+            Release = release ?? Rpms.Kernel,
             CanLivePatch = true,
             Patches = patch is null ? [] : [new LivePatch(patch, Enabled: true, InTransition: false, BuildId: null)],
             Modules = new HashSet<string>(),
             Taint = 0,
         };
-        return RebootNeed.Check(Changelogs.ReadReboot(running, isPatchDue: false), s_today);
+        var offers = FactReader.Try(() => RebootReader.ReadOffers(running.Release));
+        return RebootNeed.Check(RebootReader.Read(running, offers, isPatchDue: false), s_today);
     }
 }

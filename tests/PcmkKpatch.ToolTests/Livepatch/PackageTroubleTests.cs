@@ -223,7 +223,7 @@ internal sealed class PackageTroubleTests
     public void the_cache_is_not_waited_for_if_dnf_hangs() => PackageNode.Run([], [Ten], _ =>
     {
         PackageNode.Tool("dnf", "exec sleep 300");
-        var failure = Assert.Throws<ToolFailedException>(() => Dnf.CachedOffers(Rpms.Kernel))!;
+        var failure = Assert.Throws<ToolFailedException>(() => DnfCache.ReadOffers(Rpms.Kernel))!;
         Assert.That(failure.Reason, Is.EqualTo("no answer in 45 s"));
     });
 

@@ -152,7 +152,8 @@ internal sealed partial class CheckTests : IDisposable
         AssertFinds(
             (
                 "dnf",
-                "echo 'package|kpatch-patch-5_14_0-362_8_1|(none)|0|0.el9_3|x86_64'",
+                "echo 'package|kpatch-patch-5_14_0-362_8_1|(none)|0|0.el9_3|x86_64'; "
+                    + $"date '+built|%F %R|patches'; echo 'kpatch-patch = {Release}'",
                 "note kernel.only-empty-patch"),
             (
                 "rpm",

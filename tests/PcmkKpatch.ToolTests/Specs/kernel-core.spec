@@ -4,7 +4,7 @@
 
 Name:           kernel-core
 Version:        5.14.0
-Release:        %{kernel_build}.el9_3
+Release:        %{lua: local build = rpm.expand("%{kernel_build}"); print(build:find(".el", 1, true) and build or build .. ".el9_3")}
 Summary:        Kernel of the tests
 License:        GPL-2.0-only
 Provides:       kernel-uname-r = %{release_name}

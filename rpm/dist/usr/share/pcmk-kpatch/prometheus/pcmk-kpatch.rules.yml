@@ -98,6 +98,15 @@ groups:
           summary: "{{ $labels.node }} needs a reboot into another kernel, or it is unknown whether that can wait."
           description: "See why: run pcmk-kpatch status. If a reboot is needed, and reboot=yes or reboot=needed is set, a run does it in the next window. Otherwise, reboot one node at a time: pcs node standby NODE. When crm_mon -1n shows nothing active there, reboot it. When it is back: pcs cluster start NODE; pcs node unstandby NODE"
 
+      - alert: PcmkKpatchPatchesEnded
+        expr: max by (cluster, job, node) (pcmk_kpatch_node_patches_ended) == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The kernel of {{ $labels.node }} gets no more live patches, or probably does not."
+          description: "See why, and which kernel to install: run pcmk-kpatch status."
+
       - alert: PcmkKpatchEndOfLifeNear
         expr: max by (cluster, job, kind, name) (pcmk_kpatch_end_of_life_timestamp_seconds) - time() < 30 * 86400
         for: 1h

@@ -1,0 +1,64 @@
+namespace PcmkKpatch.Core;
+
+public static partial class Catalogue
+{
+    private const string SeeKernels = "see /usr/share/pcmk-kpatch/docs/kernels.md";
+    private const string CheckAgain = "pcmk-kpatch self-check";
+
+    private const string FindKernel = "the repositories have no newer kernel with live patches. Enable those of EUS or "
+        + "of a newer minor release; " + SeeKernels;
+
+    /// <summary>The command that installs a kernel together with its live patches.</summary>
+    public static string InstallKernel(string release) =>
+        $"dnf install --disableexcludes=all kernel-{release} 'kpatch-patch = {release}'";
+
+    /// <summary>A sentence to add to a reason.</summary>
+    public static string NameNewestKernel(string release) => $". The newest kernel with live patches is {release}";
+
+    /// <summary>The issue with the kernel that fixes it. Unchanged if there is none.</summary>
+    public static Issue WithKernelToInstall(Issue issue, string? release) => release is null ? issue : issue with
+    {
+        Why = issue.Why + NameNewestKernel(release),
+        Remedy = $"install it on every node, and reboot them into it; {SeeKernels}",
+        Command = InstallKernel(release),
+    };
+
+    /// <summary>What to do about the answer whether a reboot can wait. Null if there is nothing to do.</summary>
+    public static string? Describe(RebootAdvice advice, string? kernel) => advice switch
+    {
+        RebootAdvice.Refresh => $"get dnf's current metadata: dnf makecache --refresh; {CheckAgain}",
+        RebootAdvice.Repositories => "enable a repository with current kernels and their advisories (see: dnf "
+            + $"repolist). Then: dnf makecache --refresh; {CheckAgain}",
+        RebootAdvice.AskVendor => "read your vendor's advisories for the kernel",
+        RebootAdvice.RateCves => $"look up the open CVEs, and write their severities into {CveSeverities.File}. Or "
+            + "reboot into the newest kernel",
+        RebootAdvice.InstallPatch => $"install the patch: {InstallPatch}",
+        RebootAdvice.InstallKernel when kernel is not null => $"install a newer kernel: {InstallKernel(kernel)}",
+        RebootAdvice.InstallKernel => $"{FindKernel}. For a kernel without them: dnf upgrade kernel",
+        RebootAdvice.Reboot => $"reboot the nodes, one at a time. With reboot=yes, pcmk-kpatch does that; {SeeKernels}",
+        _ => null,
+    };
+
+    public static readonly IssueKind KernelPatchesEnded = new(
+        "kernel.patches-ended", "live patches for {kernel} have probably ended: {reason}", FindKernel)
+    { Severity = Severity.Warning };
+
+    public static readonly IssueKind KernelPatchesEnding = new(
+        "kernel.patches-ending", "live patches for {kernel} probably end around {date}", FindKernel)
+    { Severity = Severity.Note };
+
+    public static readonly IssueKind KernelCvesOpen = new("kernel.cves-open", "{answer}", "{remedy}")
+    { Severity = Severity.Warning };
+
+    public static readonly IssueKind CveSeveritiesUnknown = new(
+        "cve-severities.unknown",
+        "your severities of CVEs could not be read: {reason}",
+        "correct the file; for its format, see FILES in: man 8 pcmk-kpatch")
+    { Severity = Severity.Warning };
+
+    public static readonly IssueKind EndOfLifeUnused = new(
+        "end-of-life.unused",
+        EndOfLife.File + " has dates for {names}, which no node runs",
+        "correct or delete these lines; pcmk-kpatch status shows the kernel and patch of each node")
+    { Severity = Severity.Warning };
+}
