@@ -76,8 +76,9 @@ internal sealed class WrittenFormatTests
         ["hold-1"] = () => [Hold.Of("n1", s_now, Odd, "anna").Text, Hold.Of(null, null, "", null).Text],
         ["rehearsal-1"] = () => [RehearsalRequest.Of("r1", ["n1", "n2"], Odd, s_now).Text],
         ["history-1"] = () => [NodeHistory.Text("n1", [s_run, Runs.Full])],
+        [$"summaries-{NodeSummaries.KnownFormat}"] = WriteSummaries,
         ["quarantine-1"] = () => [new Quarantine("n1", Boot, "kpatch_1", "abcdef", s_now).Text, Quarantine.Cleared],
-        ["names-1"] = WriteNames,
+        ["names-2"] = WriteNames,
         ["kpatch-state-1"] = WriteStates,
         ["kpatch-since-1"] = () => [s_seen.Text],
         ["kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
@@ -148,6 +149,15 @@ internal sealed class WrittenFormatTests
         }
 
         return lines;
+    }
+
+    // Its lines are the runs as they were published, so the released sample of those is the input.
+    private static IEnumerable<string> WriteSummaries()
+    {
+        var published = File.ReadAllText(Path.Combine(s_folder, "history-1.txt")).TrimEnd();
+        var runs = published.Split(" run=run-1 ");
+        var three = $"{runs[0]} run=run-3 {runs[1]} run=run-2 {runs[2]} run=run-1 {runs[2]}";
+        return [new NodeSummaries("n1").With([three]).Text.TrimEnd()];
     }
 
     private static IEnumerable<string> WriteTokens()
