@@ -38,7 +38,7 @@ SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
 
-.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs replay transcripts reliability reference formats demo lint format bench bench-product bench-plan bench-status bench-self-check bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
+.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs replay transcripts reliability reference formats demo picture lint format bench bench-product bench-plan bench-status bench-self-check bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-19s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -258,6 +258,9 @@ demo: can-run-labs ## show a rollout on a real cluster of three nodes on this ma
 	@$(MAKE) --no-print-directory -j2 core-tree build PUBLISH_OPTIONS=-p:RunAnalyzersDuringBuild=false
 	@d=$${PCMK_KPATCH_LAB:-$${XDG_CACHE_HOME:-$$HOME/.cache}/pcmk-kpatch-lab}/product && rm -rf $$d && \
 	    $(MAKE) --no-print-directory install DESTDIR=$$d >/dev/null && tests/inside core tests/lab/demo $$d
+
+picture: bench-product ## draw the picture in the README from the report of a real rollout
+	@tests/inside tools tests/lab/picture out/bench/product docs/pictures/timeline.svg
 
 clean: ## remove what was built
 	rm -rf out src/*/bin src/*/obj tests/*/bin tests/*/obj
