@@ -57,7 +57,7 @@ public static class RebootChecks
     /// <summary>What you are told about the answer of a node: each of these once for a kernel.</summary>
     public static IEnumerable<Notice> FindNotices(RebootNeed need, string node, string kernel)
     {
-        var why = need.NextStep is { } step ? $"{need.Sentence}. To do: {step}" : need.Sentence;
+        var why = need.Message;
         if (need.HaveEnded)
             yield return new Notice(Event.PatchesEnded, node, why) { Problem = kernel };
         if (need.HasSevereCves || need is { Answer: RebootAnswer.Reboot, HaveEnded: false })

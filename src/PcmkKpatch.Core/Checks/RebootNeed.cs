@@ -97,6 +97,9 @@ public sealed record RebootNeed(RebootAnswer Answer, string Why)
     /// <summary>What to do on the node, with the command. Null if there is nothing to do.</summary>
     public string? NextStep => Catalogue.Describe(Advice, KernelToInstall);
 
+    /// <summary>The sentence and the next step.</summary>
+    public string Message => NextStep is { } step ? $"{Sentence}. To do: {step}" : Sentence;
+
     /// <summary>
     /// False if there is nothing to tell: no kernel is known to reboot into, and there is no sign of trouble. That
     /// includes a node that has not checked yet, and one whose kernels dnf does not manage.
