@@ -38,7 +38,7 @@ SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
 
-.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs replay transcripts reliability reference formats demo picture lint format bench bench-product bench-plan bench-status bench-self-check bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
+.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-plan bench-status bench-self-check bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-19s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -206,6 +206,9 @@ SIMULATION := dotnet run --project tests/PcmkKpatch.Tests -c Release -- --filter
 
 soak: ## simulate clusters with random faults for HOURS (default 1), starting at SEED (default: random); prints the seed if a law is broken
 	PCMK_KPATCH_HOURS=$(or $(HOURS),1) PCMK_KPATCH_SEED=$(SEED) $(SIMULATION) FullyQualifiedName=PcmkKpatch.Tests.Suites.RandomWorldTests.soak
+
+fuzz: ## fuzz our own parsers, FUZZ_SECONDS (default 120) each; needs afl++
+	tests/fuzz
 
 replay: ## simulate the cluster of SEED again, and print everything that happens
 	PCMK_KPATCH_SEED=$(SEED) $(SIMULATION) FullyQualifiedName=PcmkKpatch.Tests.Suites.RandomWorldTests.replay
