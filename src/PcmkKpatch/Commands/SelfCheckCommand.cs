@@ -53,6 +53,7 @@ internal static class SelfCheck
                 ? NextKernelChecks.Check(kernel.Release, kernels.Offered, next, policy)
                 : [])
             .Concat(HostChecks.Check(HostReader.Read(), triggers))
+            .Concat(AdminProgram.CheckFiles(policy))
             .Concat(CheckCibOnDisk());
     }
 
