@@ -39,7 +39,6 @@ public enum RebootAdvice
 /// <param name="Why">The reason, with the source.</param>
 public sealed record RebootNeed(RebootAnswer Answer, string Why)
 {
-    private const string NotChecked = "the node has not checked it yet";
     private const int MostPublished = 10;
     private const int LongestWhy = 600;
     private const string Yes = "yes";
@@ -102,14 +101,10 @@ public sealed record RebootNeed(RebootAnswer Answer, string Why)
 
     /// <summary>
     /// False if there is nothing to tell: no kernel is known to reboot into, and there is no sign of trouble. That
-    /// includes a node that has not checked yet, and one whose kernels dnf does not manage.
+    /// includes a node whose kernels dnf does not manage.
     /// </summary>
-    public bool IsWorthShowing => Newer is not null || Open > 0 || Answer switch
-    {
-        RebootAnswer.Wait => false,
-        RebootAnswer.Reboot => true,
-        _ => !IsOutdated && Why != NotChecked && Advice != RebootAdvice.AskVendor,
-    };
+    public bool IsWorthShowing =>
+        Newer is not null || Open > 0 || (Answer != RebootAnswer.Wait && Advice != RebootAdvice.AskVendor);
 
     /// <summary>Finds the answer for a node.</summary>
     public static RebootNeed Check(RebootView view, DateOnly today) => new RebootDecision(view, today).Decide();
@@ -118,7 +113,7 @@ public sealed record RebootNeed(RebootAnswer Answer, string Why)
     public static RebootNeed Of(NodeView node)
     {
         if (node.Published(AttributeNames.Reboot) is not { } text)
-            return new(RebootAnswer.Unknown, NotChecked);
+            return new(RebootAnswer.Unknown, "the node has not checked it yet");
         return Parse(text, node[AttributeNames.Kernel], node[AttributeNames.Patch])
             ?? new(RebootAnswer.Unknown, "the node has not checked it since its kernel or live patch changed")
             {

@@ -148,15 +148,6 @@ public sealed class RebootNeedTests
         Enum.GetValues<RebootAdvice>().Where(advice => Catalogue.Describe(advice, kernel: null) is null),
         Is.EqualTo((RebootAdvice[])[RebootAdvice.None]));
 
-    [Test]
-    public void an_answer_that_is_still_to_come_is_not_shown()
-    {
-        var text = RebootNeed.Check(s_view, s_today).TextOf(Views.Kernel);
-
-        Assert.That(RebootNeed.Of(Publishing(text, patch: "kpatch_1_1")).IsWorthShowing, Is.False);
-        Assert.That(RebootNeed.Of(Views.Node("a")).IsWorthShowing, Is.False);
-    }
-
     [TestCase("")]
     [TestCase("wait")]
     [TestCase("later kernel=5.14.0-1 patch=none why=x")]
