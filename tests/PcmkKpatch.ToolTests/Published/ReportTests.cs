@@ -154,7 +154,7 @@ internal sealed partial class ReportTests : IDisposable
         Assert.That(
             Report("--since", "2999-01-01").ToString(), Does.Contain("exit code 1").And.Contain("is in the future"));
         Assert.That(
-            Report("--since", "yesterday").ToString(), Does.Contain("exit code 1").And.Contain("is not a valid time"));
+            Report("--since", "lately").ToString(), Does.Contain("exit code 1").And.Contain("\"lately\" is no"));
         Assert.That(
             Report("--since", "1s").ToString(),
             Does.Contain("exit code 1").And.Contain("no rollout is known since then"));
@@ -187,7 +187,7 @@ internal sealed partial class ReportTests : IDisposable
             "uname=\"n3\" in_ccm=\"false\" crmd=\"offline\" join=\"down\" expected=\"down\"");
         Assert.That(
             Words(Report().Output),
-            Does.Contain("Note n1 crashed while kpatch_3 was on probation, so no node loads it again. ")
+            Does.Contain("Note n1 failed while kpatch_3 was on probation, so no node loads it again. ")
                 .And.Contain("stalled on n2; unfinished on n3").And.Contain("n3 has left the cluster in its run"));
     }
 
