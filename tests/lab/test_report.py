@@ -87,6 +87,18 @@ def test_all_nodes_report_the_same_after_the_cib_has_forgotten_a_rollout(rollout
     assert figures(report["rollouts"][-1]) == truth[-1]
 
 
+def test_a_node_in_standby_copies_the_runs_of_the_others(rollout):
+    lab = rollout.lab
+    lab.on(1, ["pcs", "node", "standby", "node3", "--wait"], timeout=120)
+    try:
+        rollout.install_patch(nodes=[1, 2])
+        copied = f"grep -q 'verdict=patched .* patch={rollout.module.name} ' /var/lib/pcmk-kpatch/summaries/node1.txt"
+        lab.wait_until("node3 has copied the run of node1", lambda: lab.on(3, copied, check=False).ok, 240)
+        lab.wait_until("node2 is patched", lambda: rollout.patched(2) and rollout.token() == "free", 240)
+    finally:
+        lab.on(1, ["pcs", "node", "unstandby", "node3"], timeout=120)
+
+
 def test_every_node_reports_a_good_and_a_failed_rollout(rollout):
     lab = rollout.lab
     rollout.install_patch()
