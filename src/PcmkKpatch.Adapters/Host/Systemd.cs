@@ -1,4 +1,3 @@
-using System.Globalization;
 using Mono.Unix.Native;
 
 namespace PcmkKpatch.Host;
@@ -60,32 +59,9 @@ internal static class SystemdUnits
     {
         string[] arguments = ["show", unit, "--property=TimeoutStartUSec"];
         var text = ParseProperties(Tool.Run("systemctl", arguments, s_deadline)).GetValueOrDefault("TimeoutStartUSec");
-        return text is "infinity" or "0"
-            ? TimeSpan.MaxValue
-            : (text ?? "").Split(' ').Aggregate(TimeSpan.Zero, (sum, part) => sum + ParseTime(part));
-    }
-
-    // A part of "1min 30.500000s": format_timespan() in systemd's src/basic/time-util.c.
-    private static TimeSpan ParseTime(string text)
-    {
-        var unit = text.TrimStart("0123456789.".ToCharArray());
-        double? seconds = unit switch
-        {
-            "us" => 1e-6,
-            "ms" => 1e-3,
-            "s" => 1,
-            "min" => 60,
-            "h" => 3600,
-            "d" => 86_400,
-            "w" => 604_800,
-            "month" => 2_629_800,
-            "y" => 31_557_600,
-            _ => null,
-        };
-        var number = text[..^unit.Length];
-        return seconds is { } each && double.TryParse(number, CultureInfo.InvariantCulture, out var count)
-            ? TimeSpan.FromSeconds(count * each)
-            : throw new ToolFailedException("systemctl show", 0, $"\"{text}\" is not a time");
+        var time = Durations.Read(text ?? "", out var problem)
+            ?? throw new ToolFailedException("systemctl show", 0, problem!);
+        return time == TimeSpan.Zero ? TimeSpan.MaxValue : time;
     }
 
     /// <summary>False if Pacemaker is stopped on this node.</summary>

@@ -8,7 +8,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
     public static Subcommand Define(Services services)
     {
         var json = Subcommand.Json();
-        var watch = new Option<int?>("--watch")
+        var watch = new Option<string?>("--watch")
         {
             Description = "Show it live until Ctrl-C, and look again every SECONDS (default: 2)",
             HelpName = "SECONDS",
@@ -17,7 +17,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
         watch.Validators.Add(result =>
         {
             var word = result.Tokens.SingleOrDefault()?.Value;
-            if (word is not null && !(int.TryParse(word, out var seconds) && seconds is >= 1 and <= 3600))
+            if (word is not null && Durations.Read(word, out _) is not { TotalSeconds: >= 1 and <= 3600 })
                 result.AddError($"'{word}' is not a number of seconds from 1 to 3600");
         });
         var command = new Subcommand(
@@ -26,7 +26,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             {
                 if (parsed.GetResult(watch) is null)
                     return new StatusCommand(services.Kernel, services.Host).Execute(parsed.GetValue(json));
-                var every = TimeSpan.FromSeconds(parsed.GetValue(watch) ?? 2);
+                var every = Durations.Read(parsed.GetValue(watch) ?? "2", out _)!.Value;
                 return new WatchCommand(new Watcher(services.Kernel, services.Host, every)).Execute();
             })
         {

@@ -110,14 +110,14 @@ internal sealed class HoldVerbTests : IDisposable
 
     [Test]
     public void an_invalid_end_time_is_refused() =>
-        Refuses(["n2", "--until", "tomorrow"], "\"tomorrow\" is not a valid time; write for example 2026-12-01,");
+        Refuses(["n2", "--until", "01/02/2030"], "\"01/02/2030\" is ambiguous: it can mean 2030-01-02 or 2030-02-01");
 
     [Test]
     public void an_unknown_node_is_refused_and_the_known_nodes_are_listed()
     {
-        const string Why = "this cluster has no node N2 that could be patched; its nodes are n1, n2, n3";
-        Refuses(["N2"], Why);
-        Refuses(["--clear", "N2"], Why);
+        const string Why = "this cluster has no node n9 that could be patched; its nodes are n1, n2, n3";
+        Refuses(["n9"], Why);
+        Refuses(["--clear", "n9"], Why);
     }
 
     [Test]

@@ -12,7 +12,7 @@ internal sealed class UsageTests
     [TestCase("status", "--watch", "0")]
     [TestCase("status", "--watch", "3601")]
     [TestCase("status", "--watch", "-1")]
-    [TestCase("status", "--watch", "1.5")]
+    [TestCase("status", "--watch", "0.5")]
     [TestCase("status", "--watch", "x")]
     [TestCase("status", "--watch", "1", "2")]
     [TestCase("status", "--watch", "--json")]
