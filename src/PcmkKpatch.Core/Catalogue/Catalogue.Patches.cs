@@ -3,7 +3,7 @@ namespace PcmkKpatch.Core;
 public static partial class Catalogue
 {
     // You may have excluded live patches from updates.
-    internal const string InstallPatch = "dnf install --best --disableexcludes=all \"kpatch-patch = $(uname -r)\"";
+    private const string InstallPatch = "dnf install --best --disableexcludes=all \"kpatch-patch = $(uname -r)\"";
 
     private const string ReinstallPackage = "dnf reinstall --disableexcludes=all";
 

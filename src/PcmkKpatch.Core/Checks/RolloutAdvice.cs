@@ -62,8 +62,8 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
         }
 
         return $"on {Quarantines[0].Node}, see how its last boot ended: journalctl -k -b -1. If the patch was the "
-            + $"cause, install a newer one on all nodes. On RHEL: {Catalogue.InstallPatch}{resume}. If it was not the "
-            + $"cause, allow it again: {Clear}{(isHalted ? " && pcmk-kpatch resume" : "")}";
+            + $"cause, install a newer one on all nodes{resume}. If it was not, allow it again: {Clear}"
+            + (isHalted ? " && pcmk-kpatch resume" : "");
     }
 
     // What to look at after a run with this verdict. Null if there is nothing to fix.

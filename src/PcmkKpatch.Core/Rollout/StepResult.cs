@@ -59,7 +59,7 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     /// node begins when it sees the result, and an attribute that came later would delay its drain.
     /// </summary>
     public bool MayPublishAll => After is null || Run is null or { Phase: Phase.Acquire or Phase.Soak }
-        or { Phase: Phase.Release, TokenRelease: TokenRelease.Begun };
+        or { Phase: Phase.Parked } or { Phase: Phase.Release, TokenRelease: TokenRelease.Begun };
 
     /// <summary>
     /// How the run is progressing. Null if no run is in progress. This goes into a private attribute, which does not

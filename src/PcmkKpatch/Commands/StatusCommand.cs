@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 
 namespace PcmkKpatch.Commands;
 
@@ -52,8 +53,11 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
     }
 
     // The lines have no characters of others that could control the terminal.
-    private static void PrintText(LiveStatusView view) =>
-        Console.Out.WriteLine(string.Join('\n', LiveScreen.Page(view, Screen.Size().Width, Screen.MayColour)));
+    private static void PrintText(LiveStatusView view)
+    {
+        var lines = LiveScreen.Page(view, Screen.Size().Width, Screen.MayColour);
+        Posix.WriteToOutput(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n"))));
+    }
 
     public static StatusReport Report(StatusQuery query, KernelView kernel)
     {

@@ -73,10 +73,12 @@ internal sealed class StatusDiagnosis(StatusQuery query)
             return new($"no rollout is allowed{DescribeDue()}", null) { Hint = hint };
         }
 
+        var idle = $"no node is being patched{DescribeDue()}";
         // Nothing is urgent, but the next rollout would wait for this.
-        return ClusterChecks.Check(View).FirstOrDefault() is { } issue
-            ? new($"no node is being patched{DescribeDue()}; {issue.Why}", null) { Hint = issue.Remedy }
-            : new($"no node is being patched{DescribeDue()}", null);
+        if (ClusterChecks.Check(View).FirstOrDefault() is { } issue)
+            return new($"{idle}; {issue.Why}", null) { Hint = issue.Remedy };
+        var waiting = View.Nodes.Select(node => NodeState.Parse(node.State)).FirstOrDefault(one => one.IsKeptWaiting);
+        return new(waiting is null ? idle : $"{idle}; {WhyOf(waiting)}", null);
     }
 
     private string DescribeDue()

@@ -244,8 +244,8 @@ internal sealed class HoldVerbTests : IDisposable
         Assert.That(text.ExitCode, Is.EqualTo(2), $"no agent is configured in this cluster: {text}");
         Assert.That(
             text.Output,
-            Does.Contain("\nHeld     n2 until 2035-12-01 06:00 UTC by anna: firmware\n")
-                .And.Contain("\nHeld     every node by root\n").And.Match("n2 .*drain: db is active\n"));
+            Does.Contain("\n         n2 until 2035-12-01 06:00 UTC by anna: firmware\n")
+                .And.Contain("\nHeld     every node by root\n").And.Match("n2 .*drain\n(?s:.*)n2: db is active\n"));
         Assert.That(
             Holds(Status("--json")),
             Is.EquivalentTo(

@@ -59,7 +59,7 @@ public sealed class StatusDiagnosisTests
         var waiting = Published("kpatch-state", "waiting token.missing: no rollout is allowed") with { Name = "n1" };
         var both = s_view with { Nodes = [waiting, held] };
 
-        Says(With(Token.Free, held), "^no node is being patched, and a patch is due on n2$", null);
+        Says(With(Token.Free, held), "^no node is being patched, and a patch is due on n2; anna has put all ", null);
         Says(With(token: null, held), "^no rollout is allowed, and a patch is due on n2$", null);
         Says(
             With(token: null) with { View = both },

@@ -110,7 +110,7 @@ internal sealed partial class WatchTests : IDisposable
     {
         var shown = Ask(
             [("TERM", term), ("NO_COLOR", noColour), ("SHELL", "/bin/sh")],
-            "script", "--quiet", "--command", $"stty cols 60; {_box.Program} status", "/dev/null").Output;
+            "script", "--quiet", "--command", $"stty cols 60 rows 20; {_box.Program} status", "/dev/null").Output;
 
         Assert.That(shown.Contains("\e[31mRollout", StringComparison.Ordinal), Is.EqualTo(colour), shown);
         Assert.That(Escapes().Replace(shown, "").Split("\r\n").Max(line => line.Length), Is.InRange(50, 60), shown);
