@@ -34,7 +34,9 @@ internal sealed class Agent(ILogger log)
         }
 
         if (action is "wake")
-            return Attempt.Run(Wake) is { } failure ? Fail(ExitCode.Generic, failure) : ExitCode.Success;
+            return RunForSystemd(Wake);
+        if (action is "cleanup" && OcfEnvironment.Resource is { } resource)
+            return RunForSystemd(() => FailedAction.CleanUp(resource));
         if (action is not ("start" or "stop" or "monitor" or "validate-all"))
         {
             const string Known = "start, stop, monitor, meta-data and validate-all are there";
@@ -43,9 +45,12 @@ internal sealed class Agent(ILogger log)
 
         var result = ExecuteSafely(action);
         if (result == ExitCode.Degraded)
-            _ = Attempt.Run(() => Files.Write(Paths.Degraded, ""));
+            _ = Attempt.Run(FailedAction.Note);
         return result;
     }
+
+    private static ExitCode RunForSystemd(Action work) =>
+        Attempt.Run(work) is { } failure ? Fail(ExitCode.Generic, failure) : ExitCode.Success;
 
     private ExitCode ExecuteSafely(string action)
     {
@@ -154,7 +159,11 @@ internal sealed class Agent(ILogger log)
         if (!FirstReleaseFiles.IsAgentStarted())
         {
             Cycle.ProbeStopped();
-            return ExitCode.NotRunning;
+            if (!OcfEnvironment.IsProbe || OcfEnvironment.IsDebugStart || !Cycle.IsParked)
+                return ExitCode.NotRunning;
+            // "Degraded" means active. If the cluster does not stop the agent, its next monitor must find it started.
+            WriteParameters();
+            return Fail(ExitCode.Degraded, AgentCycle.Parked);
         }
 
         WriteParameters();

@@ -24,7 +24,7 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
 
     public TimeSpan TimeSinceSelfCheck => AgeOf(Paths.SelfChecked);
 
-    public bool WasDegraded => File.Exists(Paths.Degraded);
+    public bool WasDegraded => FailedAction.Exists;
 
     private static string ByHand => $"{Caller.Name}{WorkerUnit.ByHand}";
 
@@ -90,8 +90,7 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
     public void StartCleanup()
     {
         if (OcfEnvironment.Resource is { } resource)
-            SystemdRun.StartCleanup(resource, host.Node);
-        File.Delete(Paths.Degraded);
+            SystemdRun.StartCleanup(resource);
     }
 
     public void Announce(Notice notice, Policy policy)

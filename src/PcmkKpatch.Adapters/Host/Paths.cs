@@ -59,10 +59,10 @@ internal static class Paths
     /// <summary>The worker's log lines, for commands that follow it.</summary>
     public const string Progress = Runtime + "/progress";
 
-    /// <summary>Why you must look at this node. Monitor answers 190, unless the cause is on another node.</summary>
+    /// <summary>Why you must act. Monitor answers 190, unless the cause is on another node.</summary>
     public const string ActionRequired = Runtime + "/action-required";
 
-    /// <summary>A monitor has answered 190. When the problem is over, the agent cleans up that failed action.</summary>
+    /// <summary>The agent has answered 190, or will. It cleans that up when the problem is over.</summary>
     public const string Degraded = Runtime + "/degraded";
 
     /// <summary>The lasting problems that were announced, so that each is announced only once.</summary>

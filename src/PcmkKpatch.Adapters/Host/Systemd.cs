@@ -161,13 +161,14 @@ internal static class SystemdRun
     ]);
 
     /// <summary>
-    /// Deletes the failed actions of a resource on a node. The cluster waits for its operation in progress, so that
-    /// operation cannot do this itself.
+    /// Starts the agent once more, to clean up its failed action. The cluster does that only after the operation in
+    /// progress, so the operation cannot do it itself.
     /// </summary>
-    public static void StartCleanup(string resource, string node) => Start(
+    public static void StartCleanup(string resource) => Start(
     [
-        "--unit=pcmk-kpatch-cleanup.service", "--description=Cleanup of a problem of pcmk-kpatch that is over",
-        "--property=RuntimeMaxSec=120", "crm_resource", "--cleanup", $"--resource={resource}", $"--node={node}",
+        "--unit=pcmk-kpatch-cleanup.service", "--description=Cleanup of a failed action of pcmk-kpatch that is over",
+        "--property=RuntimeMaxSec=120", $"--setenv=OCF_RESOURCE_INSTANCE={resource}", Environment.ProcessPath!,
+        "cleanup",
     ]);
 
     private static void Start(IReadOnlyList<string> unit, TimeSpan? deadline = null)

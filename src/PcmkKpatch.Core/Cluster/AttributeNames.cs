@@ -46,12 +46,9 @@ public static class AttributeNames
     /// <summary>How the requested rehearsal ended on this node. If none is requested, the last one.</summary>
     public const string Rehearsal = "kpatch-rehearsed";
 
-    /// <summary>"red" while the node is parked, for "pcs status". It is not set with a node-health-strategy.</summary>
-    public const string Parked = "#health-kpatch-parked";
-
     /// <summary>
     /// These are out of date if the agent is stopped and the node is not in a run. The others stay valid.
     /// </summary>
     public static IReadOnlyList<string> OfAgent { get; } =
-        [State, Kernel, NextKernel, Patch, Version, Packages, Reboot, Since, Product, Parked];
+        [State, Kernel, NextKernel, Patch, Version, Packages, Reboot, Since, Product];
 }

@@ -10,6 +10,15 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
     // again if its exit code has changed: send_cmd_complete_notify() in daemons/execd/execd_commands.c.
     public const string YouMustAct = "you must act: run pcmk-kpatch status";
 
+    public const string Parked = "this node is parked: run pcmk-kpatch status";
+
+    /// <summary>
+    /// Our standby has stopped the agent on a parked node, so no monitor runs there, and "pcs status" would only show
+    /// the standby. So the worker asks for a probe. That finds the agent degraded, and the cluster stops it again.
+    /// </summary>
+    public bool IsParked => node.IsWorkerRunning
+        && NodeState.Parse(node.ReadRequiredAction() ?? "").RunPhase == Phase.Parked;
+
     /// <summary>Starts the worker even if no patch is due: it cleans up whatever was left behind before.</summary>
     /// <param name="isByHand">You have typed debug-start.</param>
     public void Start(bool isByHand)

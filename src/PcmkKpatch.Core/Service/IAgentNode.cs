@@ -27,7 +27,7 @@ public interface IAgentNode
     /// <summary>Very long if a self-check was asked for since.</summary>
     TimeSpan TimeSinceSelfCheck { get; }
 
-    /// <summary>A monitor has answered "degraded" since the last <see cref="StartCleanup"/>.</summary>
+    /// <summary>The agent has answered "degraded", and that was not cleaned up yet.</summary>
     bool WasDegraded { get; }
 
     /// <summary>Does not throw.</summary>

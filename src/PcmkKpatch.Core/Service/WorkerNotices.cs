@@ -132,6 +132,9 @@ internal sealed class WorkerNotices(NodePorts ports, WorkerPorts worker, WorkerT
         if (step.ActionRequired)
         {
             _notifier.RequireAction(step.Message);
+            // See AgentCycle.IsParked.
+            if (step.Run?.Phase == Phase.Parked)
+                worker.Process.RequestProbe();
             // The worker has taken a step. If it is blocked later, that is a new problem.
             _notifier.Sent.Reset(Event.WorkerBlocked);
         }

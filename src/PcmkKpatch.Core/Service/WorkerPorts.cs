@@ -38,6 +38,11 @@ public interface IWorkerProcess
     /// <summary>From now on, the worker acts as if the cluster had started it.</summary>
     void EndDebugStart();
 
+    /// <summary>
+    /// Has the cluster probe the agent on this node, unless it shows a failed action there already. Does not throw.
+    /// </summary>
+    void RequestProbe();
+
     /// <summary>False if the cluster is stopped on this node.</summary>
     bool MayClusterRun();
 

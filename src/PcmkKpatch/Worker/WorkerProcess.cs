@@ -29,6 +29,18 @@ internal sealed class WorkerProcess(NodePorts ports, Func<PacemakerForecast> beg
 
     public void EndDebugStart() => WorkerUnit.NoteStartedBy(WorkerUnit.ByTheCluster);
 
+    // Only once, also if it fails: the notice and "status" report the node in any case.
+    public void RequestProbe() => _ = Attempt.Run(() =>
+    {
+        if (FailedAction.Exists)
+            return;
+        // A node that is parked at its boot has not joined yet.
+        CibWriter.RequireMembership();
+        FailedAction.Note();
+        if (ClusterQuery.ReadConfig().Agents is [var agent])
+            FailedAction.Probe(agent.Id);
+    });
+
     public bool MayClusterRun() => SystemdUnits.MayClusterRun();
 
     public bool IsShuttingDown() => SystemdUnits.IsShuttingDown();

@@ -74,6 +74,9 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
             Monitor(isProbe: !MissesProbes);
     }
 
+    /// <summary>The probe that the worker asks for. The cluster stops the agent again at once.</summary>
+    public void ProbeIfParked() => WasDegraded |= Cycle.IsParked;
+
     StoredCib IAgentNode.ReadCib() => node.StoredCib;
 
     (KernelView Kernel, IReadOnlyList<DueTask> Due) IAgentNode.ReadDue(Policy policy)

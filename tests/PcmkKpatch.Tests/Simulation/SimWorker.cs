@@ -147,6 +147,8 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
 
     StoredCib IWorkerProcess.ReadCib() => node.StoredCib;
 
+    void IWorkerProcess.RequestProbe() => node.Agent.ProbeIfParked();
+
     void IWorkerProcess.EndDebugStart() => node.Runtime.NoteStart(isByHand: false);
 
     // At boot, systemd has the start of the cluster in its queue.

@@ -130,7 +130,7 @@ public sealed class AgentCycleTests
         story.Until(() => story.B.Runtime.RequiredAction is not null, "the other node waits");
         story.World.Run(2 * Timing.Monitor);
 
-        Assert.That(story.B.Agent.WasDegraded, Is.False);
+        Assert.That((story.A.Agent.WasDegraded, story.B.Agent.WasDegraded), Is.EqualTo((true, false)));
     }
 
     [Test]

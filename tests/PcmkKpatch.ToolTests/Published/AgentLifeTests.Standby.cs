@@ -45,23 +45,31 @@ internal sealed partial class AgentLifeTests
         }
     }
 
+    // What an earlier worker has left does not count.
     [Test]
-    public void a_problem_that_is_over_is_cleaned_up_once_and_not_during_a_run()
+    public void a_probe_does_not_start_the_agent_if_no_worker_says_that_the_node_is_parked()
+    {
+        _box.Act("start");
+        _box.Act("stop");
+        _box.Lay(_box.Runtime("action-required"), "parked: oops");
+
+        Assert.That(_box.Probe().ExitCode, Is.EqualTo((int)ExitCode.NotRunning));
+    }
+
+    [Test]
+    public void a_problem_that_is_over_is_cleaned_up_but_not_during_a_run()
     {
         const string Fields = "run=r boot=b since=2126-01-31T22:15:00Z for=run build= by= why=";
         string Monitor(string token)
         {
             LayStandby("n2", "off", token);
-            _box.Act(
-                "monitor", ("OCF_RESKEY_CRM_meta_on_node", "n1"), ("OCF_RESKEY_CRM_meta_interval", "30000"),
-                ("OCF_RESOURCE_INSTANCE", "patches:0"));
+            _box.Act("monitor", ("OCF_RESKEY_CRM_meta_on_node", "n1"), ("OCF_RESOURCE_INSTANCE", "patches:0"));
             return _box.Started();
         }
 
         _box.Act("start");
         Assert.That(Monitor($"halted node=n1 {Fields}") + Monitor($"held node=n2 {Fields}"), Does.Not.Contain("clean"));
-        Assert.That(Monitor("free"), Does.Contain("crm_resource\n--cleanup\n--resource=patches\n--node=n1\n"));
-        Assert.That(Monitor("free"), Does.Not.Contain("clean"));
+        Assert.That(Monitor("free"), Does.Match("--setenv=OCF_RESOURCE_INSTANCE=patches\n.*\ncleanup\n"));
     }
 
     [Test]
