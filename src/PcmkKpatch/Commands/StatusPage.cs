@@ -26,7 +26,9 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
     private IEnumerable<LiveLine> Head()
     {
         yield return new("Rollout", report.Summary, ToneOfVerdict());
-        yield return new("To do", report.WhatToDo ?? report.Hint ?? "nothing") { HasCommands = true };
+        var hasRebootStep = report.Reboots.Any(reboot => reboot.NextStep is not null && HasAnswered(reboot));
+        var otherwise = hasRebootStep ? "nothing urgent, but see Reboot below" : "nothing";
+        yield return new("To do", report.WhatToDo ?? report.Hint ?? otherwise) { HasCommands = true };
         var (cluster, pause) = (query.Cluster, query.Policy.Pause);
         // If you must act, nobody knows when it ends.
         if (report.WhatToDo is not null)
@@ -77,7 +79,7 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
         if (report.Rehearsal is { } rehearsal)
             yield return new("Rehearse", rehearsal.ToString()) { HasCommands = true };
         foreach (var reboot in RebootStatus.Describe(report.Reboots.Where(HasAnswered)))
-            yield return new("Reboot", reboot);
+            yield return new("Reboot", reboot) { HasCommands = true };
         foreach (var drift in report.Drifts.Where(IsWorthALine))
         {
             var comparison = drift.Command is { } command ? $". To compare them: {command}" : "";

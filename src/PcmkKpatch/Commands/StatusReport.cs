@@ -201,33 +201,26 @@ internal sealed record RunStatus(string Id, string Phase, string Verdict, string
 /// <param name="Newer">The newest installed kernel; null if none is newer, or if that is not known.</param>
 /// <param name="Open">The number of open CVEs; null if it is not known.</param>
 /// <param name="Cves">At most ten of them, the most severe ones first.</param>
-/// <param name="Source">The package in whose changelog they are.</param>
-/// <param name="SourceDate">The date of the newest entry in that changelog.</param>
+/// <param name="Source">dnf, or the package in whose changelog they are.</param>
+/// <param name="SourceDate">The date of dnf's metadata, or of the newest entry in that changelog.</param>
+/// <param name="PatchesEnded">The live patches for its kernel have ended, or have probably ended.</param>
+/// <param name="NextStep">What to do on the node; null if there is nothing to do.</param>
 internal sealed record RebootStatus(
     string Node, string Answer, string Why, string? Newer, int? Open, IReadOnlyList<string> Cves, string? Source,
-    DateOnly? SourceDate)
+    DateOnly? SourceDate, bool PatchesEnded, string? NextStep)
 {
+    private RebootNeed Need { get; init; } = new(RebootAnswer.Unknown, Why);
+
     public static IReadOnlyList<RebootStatus> Of(IEnumerable<NodeView> nodes) =>
         [.. nodes.Where(node => node is { IsMember: true, Online: true }).Select(Of)];
 
     /// <summary>A line for each node that may need a reboot. Nodes with the same answer share one.</summary>
     public static IEnumerable<string> Describe(IEnumerable<RebootStatus> nodes) => nodes
-        .Where(node => node.Answer != "wait" || node.Newer is not null)
-        .GroupBy(node => node.ToString(), node => node.Node, StringComparer.Ordinal)
+        .Where(node => node.Need.IsWorthShowing)
+        .GroupBy(node => node.Need.Message, node => node.Node, StringComparer.Ordinal)
         .Select(group => $"{string.Join(", ", group)}: {group.Key}");
 
-    public override string ToString()
-    {
-        var sentence = Answer switch
-        {
-            "wait" => $"the reboot can wait: {Why}",
-            "reboot" => $"a reboot is needed: {Why}",
-            _ => $"it is not known whether the reboot can wait: {Why}",
-        };
-        return Cves.Count == 0
-            ? sentence
-            : $"{sentence}. Open: {string.Join(", ", Cves)}{(Open > Cves.Count ? " …" : "")}";
-    }
+    public override string ToString() => Need.Sentence;
 
     private static RebootStatus Of(NodeView node)
     {
@@ -240,6 +233,11 @@ internal sealed record RebootStatus(
             Open: need.Open,
             Cves: need.Cves,
             Source: need.Source,
-            SourceDate: need.SourceDate);
+            SourceDate: need.SourceDate,
+            PatchesEnded: need.HaveEnded,
+            NextStep: need.NextStep)
+        {
+            Need = need,
+        };
     }
 }
