@@ -19,7 +19,6 @@ ELSEWHERE = {
     "pcmk-kpatch release": ("test_runbooks.py", "pcmk-kpatch release"),
     "pcmk-kpatch release --confirm node3": ("test_release.py", "release --confirm node3"),
     "pcs cluster node remove node3 --skip-offline --force": ("test_runbooks.py", "pcs cluster node remove node3 --skip-offline --force"),
-    'pcmk-kpatch hold --all --reason "upgrade of pcmk-kpatch"': ("test_upgrade.py", "pcmk-kpatch hold --all --reason upgrade"),
     "systemctl enable --now pcmk-kpatch-metrics.timer": ("test_metrics.py", "systemctl start pcmk-kpatch-metrics.timer"),
     "pcs resource update kpatch patch=package": ("test_packages.py", "pcs resource update kpatch"),
 }
