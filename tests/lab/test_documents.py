@@ -169,7 +169,7 @@ def test_the_gate_command_for_sap_hana_patches_the_secondary_first(rollout, typi
 
 
 def test_it_is_tried_by_hand(rollout, typist):
-    typist.type("pcs resource disable kpatch-clone --wait")
+    typist.type("pcs resource disable kpatch-clone; crm_resource --wait")
     rollout.wait_stopped()
     rollout.lab.on(1, "pcs resource update kpatch gate_command=", timeout=120)
     rollout.install_patch()

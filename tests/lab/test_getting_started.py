@@ -70,7 +70,7 @@ def walk(rollout: Rollout) -> None:
     assert "quarter end" in page.type("pcmk-kpatch hold")
     page.type("pcmk-kpatch hold --clear --all")
 
-    page.type("pcs resource disable kpatch-clone --wait")
+    page.type("pcs resource disable kpatch-clone; crm_resource --wait")
     rollout.wait_stopped()
     page.type("pcs resource update kpatch op start timeout=10min")
     rollout.install_patch()
