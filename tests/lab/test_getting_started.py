@@ -1,6 +1,5 @@
 """docs/getting-started.md on new clusters, with default parameters: every command is run as written, in the same order."""
 
-import json
 import os
 import time
 
@@ -48,10 +47,7 @@ def walk(rollout: Rollout) -> None:
     lab, page = rollout.lab, Reader(rollout)
     before = rollout.active()
     page.type("pcs resource create kpatch ocf:pcmk:kpatch clone")
-    lab.wait_until("the agent is started", lambda: lab.idle() and rollout.agents() == len(rollout.nodes), 120)
-    lab.wait_until("all nodes have checked themselves",
-                   lambda: json.loads(lab.on(1, "pcmk-kpatch check --json", check=False).stdout)["not_checked"] == [], 120)
-    assert "Check    ready" in page.type("pcmk-kpatch check")
+    assert page.type("pcmk-kpatch check") == "Check    ready\n"
     assert "no patch was loaded" in page.type("pcmk-kpatch rehearse --yes", timeout=900)
     assert rollout.in_standby() == [] and len(rollout.active()) == len(before) + 1
 
