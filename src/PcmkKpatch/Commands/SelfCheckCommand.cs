@@ -184,7 +184,9 @@ internal static class SelfCheckCommand
         if (reboot is not null && Attempt.Run(() => NodePublisher.PublishReboot(reboot)) is { } notPublished)
             Terminal.Warn($"whether the reboot can wait was not published yet: {notPublished}");
         var inPatch = FactReader.Try(() => SelfCheck.FindInPatch(ports, policy).ToList());
-        var issues = SelfCheck.Find(ports, policy, next).Concat(inPatch.OrNull() ?? []);
+        var ofRun = FactReader.Try(
+            () => new Preflight(ports, policy, ports.Host.Node, ThisHost.Now()).FindToPublish().ToList());
+        var issues = SelfCheck.Find(ports, policy, next).Concat(inPatch.OrNull() ?? []).Concat(ofRun.OrNull() ?? []);
         var findings = new NodeFindings(DateTimeOffset.UtcNow, [.. issues]);
         NodeAttributes.PublishPrivately(AttributeNames.Findings, findings.Text);
         var view = ports.Cluster.Read();

@@ -170,7 +170,7 @@ internal sealed partial class CheckTests : IDisposable
     public void check_reports_missing_answers_of_tools() => AssertFinds(
         ("timedatectl", "echo perhaps", "warning clock.unknown"),
         ("corosync-cmapctl", "exit 1", "warning corosync.unknown"),
-        ("corosync-quorumtool", "exit 1", "warning quorum.unknown"),
+        ("corosync-quorumtool", "exit 1", "error survivable.unknown"),
         ("kpatch", "exit 1", "warning kpatch.unknown"),
         ("grubby", "exit 1", "warning kernel.next-unknown"),
         ("systemctl", "exit 1", "warning kpatch.service-unknown"),
@@ -188,7 +188,7 @@ internal sealed partial class CheckTests : IDisposable
         Assert.That(Found(), Does.Contain(Finding));
     }
 
-    [TestCase("cibadmin", "warning agent.unknown")]
+    [TestCase("cibadmin", "error token.unknown")]
     [TestCase("crm_mon", "error cluster.unknown")]
     public void check_reports_that_the_cluster_cannot_be_read(string tool, string finding) =>
         AssertFinds((tool, "exit 1", finding));
@@ -246,7 +246,7 @@ internal sealed partial class CheckTests : IDisposable
         Assert.That(Found(), Does.Contain("note schedule.window"), "the agent is stopped");
         Want("soak=never\n");
         File.Delete(_box.Runtime("parameters"));
-        Assert.That(Found(), Does.Contain("error agent.parameter").And.Contain("warning plan.parameters-unknown"));
+        Assert.That(Found(), Does.Contain("error agent.parameter").And.Not.Contain("warning plan.parameters-unknown"));
     }
 
     [TestCase("agent.none")]
@@ -274,8 +274,8 @@ internal sealed partial class CheckTests : IDisposable
         Assert.That(
             Found(),
             Does.Contain("warning fleet.kernel-drift").And.Contain("warning fleet.product-drift")
-                .And.Contain("warning fleet.product-unknown")
-                .And.Contain("warning fleet.unknown"));
+                .And.Contain("warning plan.unknown")
+                .And.Not.Contain("warning fleet.unknown"));
     }
 
     [TestCase(null, "the agent is not started on n3", "node.without-agent")]
