@@ -109,7 +109,8 @@ public sealed class EndOfLife
                 + "kernel 5.14.0-70.13.1.el9_0.x86_64 2027-05-31";
         }
 
-        if (Dates.Read(string.Join(' ', words[2..]), out var problem) is not { } end)
+        // A further column is a remark.
+        if ((Dates.Read(string.Join(' ', words[2..]), out var problem) ?? Dates.Read(words[2], out _)) is not { } end)
             return $"{problem}. Write for example 2027-05-31";
         var key = (kind, kind == Patch ? ModuleOf(name) : ReleaseOf(name));
         return ends.TryAdd(key, end) || ends[key] == end ? null : $"{AdminText.Quote(name)} is listed with two dates";

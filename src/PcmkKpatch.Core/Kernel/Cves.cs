@@ -125,14 +125,17 @@ public sealed class CveSeverities
     public bool Lists(string cve) => _severities.ContainsKey(cve);
 
     private static bool IsEntry(string[] words) => ListFile.Is(words[0], Others)
-        || (words is [_, var severity] && s_words.ContainsKey(severity))
+        || (words is [_, .., var severity] && s_words.ContainsKey(severity))
         || Array.Exists(words, word => word.ToUpperInvariant() is ['C', 'V', 'E', '-', >= '0' and <= '9', ..]);
 
     private static string? Add(string[] words, Dictionary<string, CveSeverity> severities)
     {
-        var name = words[0].ToUpperInvariant();
+        // The columns may be swapped. A further one is a remark, unless it could be a second entry.
+        var (first, second) = (words[0].ToUpperInvariant(), words.ElementAtOrDefault(1)?.ToUpperInvariant() ?? "");
+        var (name, rating) = s_words.ContainsKey(first) ? (second, first) : (first, second);
         var isName = name == Others || (CveText.FindAll(name) is [var id] && id == name);
-        if (!isName || words.Length != 2 || !s_words.TryGetValue(words[1], out var severity))
+        var isRemark = words.Length < 3 || !(s_words.ContainsKey(words[2]) || IsEntry([words[2]]));
+        if (!isName || !isRemark || !s_words.TryGetValue(rating, out var severity))
         {
             return $"{AdminText.Quote(string.Join(' ', words))}: write a CVE or others, then low, moderate, important "
                 + "or critical: CVE-2025-21756 important";
@@ -140,6 +143,6 @@ public sealed class CveSeverities
 
         return severities.TryAdd(name, severity) || severities[name] == severity
             ? null
-            : $"{AdminText.Quote(words[0])} is listed as {severities[name].Word()} and as {severity.Word()}";
+            : $"{AdminText.Quote(name)} is listed as {severities[name].Word()} and as {severity.Word()}";
     }
 }

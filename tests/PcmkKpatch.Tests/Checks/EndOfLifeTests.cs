@@ -66,6 +66,7 @@ public sealed class EndOfLifeTests
     [TestCase("kernel 5.14.0-427.13.1 2020-01-01\nkernel 5.14.0-427.13.1.el9_4 2027-05-31", true)]
     [TestCase("Kind;Name;Last day\r\n\"Kernel\";\"kernel-core-5.14.0-427.13.1.el9_4\";2027-05-31\r\n", true)]
     [TestCase("kernel 5.14.0-427.13.1.el9_4 May 31, 2027", true)]
+    [TestCase("kernel,5.14.0-427.13.1.el9_4,2027-05-31,asked the vendor", true)]
     [TestCase("kernel 5.14.0-427.13 2027-05-31", false)]
     [TestCase("kernel 5.14.0-427.13.1.el9_4.ppc64le 2027-05-31", false)]
     public void a_kernel_is_found_if_its_name_is_clear_and_reported_if_not(string table, bool isFound)

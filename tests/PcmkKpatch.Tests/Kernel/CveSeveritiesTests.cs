@@ -14,6 +14,7 @@ public sealed class CveSeveritiesTests
     }
 
     [TestCase("cve-2025-21756 IMPORTANT")]
+    [TestCase("Severity,CVE,Remark\nImportant,CVE-2025-21756,vsock: use after free")]
     [TestCase("CVE-2025-21756, important\r\nCVE-2025-21756: Important\r\n")]
     [TestCase("\ufeffOur list for 2026\r\rCVE;Severity\r\"CVE-2025-21756\";\"important\";;\r;;;\r")]
     [TestCase("cve-severities 1\nCVE\tSeverity\nCVE\u20112025\u201121756\u00a0important")]
@@ -36,6 +37,8 @@ public sealed class CveSeveritiesTests
     [TestCase("CVE-2025-21756 2")]
     [TestCase("CVE-2025-21756 low\nof another table")]
     [TestCase("21756 important")]
+    [TestCase("CVE 2025 21756 important")]
+    [TestCase("CVE-2025-21756 low CVE-2025-1234 critical")]
     [TestCase("others low\nothers moderate")]
     public void a_malformed_table_is_rejected_completely(string lines)
     {
