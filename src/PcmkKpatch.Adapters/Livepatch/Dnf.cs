@@ -2,7 +2,7 @@ namespace PcmkKpatch.Livepatch;
 
 /// <summary>
 /// dnf 4. It checks signatures as gpgcheck in the repository's configuration says, when it downloads a package. This
-/// never waits for a lock: it fails and says who holds the lock, and the caller tries again.
+/// only waits for the lock of a query. Otherwise it fails and says who holds the lock, and the caller tries again.
 /// </summary>
 internal static class Dnf
 {
@@ -21,6 +21,7 @@ internal static class Dnf
     // Red Hat's repositories let dnf use its metadata for a day. Each node would see a new patch at another time.
     private const string Refresh = "--refresh";
     private const int Locked = 200;
+    private const int MostTries = 20;
     private const int LongestReason = 300;
     private static readonly TimeSpan s_queryDeadline = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_changeDeadline = TimeSpan.FromMinutes(10);
@@ -57,7 +58,7 @@ internal static class Dnf
     /// <summary>Runs a query that must succeed.</summary>
     public static ToolAnswer Ask(string[] arguments, TimeSpan deadline)
     {
-        var answer = Tool.TryRun("dnf", arguments, deadline);
+        var answer = RunAfterQueries(arguments, deadline);
         return answer.ExitCode == 0 ? answer : throw Failed(arguments, answer);
     }
 
@@ -148,7 +149,7 @@ internal static class Dnf
     {
         var lines = (string.IsNullOrWhiteSpace(answer.Errors) ? answer.Output : answer.Errors)
             .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).ToList();
-        var locked = lines.Find(line => line.Contains(" already locked by ", StringComparison.Ordinal));
+        var locked = FindLock(lines);
         if (answer.ExitCode == Locked && locked is not null)
         {
             var holder = lines.Find(line => line.StartsWith("The application with PID ", StringComparison.Ordinal));
@@ -186,7 +187,29 @@ internal static class Dnf
         && answer.Errors.Contains("\n  - ", StringComparison.Ordinal);
 
     private static ToolAnswer TryRun(string[] arguments, TimeSpan deadline) =>
-        Tool.TryRun("dnf", [.. arguments, WithExcluded], deadline);
+        RunAfterQueries([.. arguments, WithExcluded], deadline);
+
+    // The agent starts the worker and the self-check at the same moment. Each query of the self-check holds the lock
+    // for about a second, but after a failure, the worker would only ask again in five minutes.
+    private static ToolAnswer RunAfterQueries(string[] arguments, TimeSpan deadline)
+    {
+        var answer = Tool.TryRun("dnf", arguments, deadline);
+        for (var tries = 1; tries < MostTries && IsLockedByQuery(answer); tries++)
+            answer = Tool.TryRun("dnf", arguments, deadline);
+        return answer;
+    }
+
+    private static bool IsLockedByQuery(ToolAnswer answer)
+    {
+        if (answer.ExitCode != Locked || FindLock(answer.Errors.Split('\n')) is not { } line)
+            return false;
+        // A process that has ended has no command line.
+        var command = FactReader.Try(() => File.ReadAllText($"/proc/{line.Split(' ')[^1]}/cmdline")).OrNull();
+        return string.IsNullOrEmpty(command) || command.Split('\0').Contains(FromCache);
+    }
+
+    private static string? FindLock(IEnumerable<string> lines) =>
+        lines.FirstOrDefault(line => line.Contains(" already locked by ", StringComparison.Ordinal));
 
     private static ToolFailedException Failed(string[] arguments, ToolAnswer answer) =>
         new($"dnf {arguments[0]}", answer.ExitCode, Reason(answer));

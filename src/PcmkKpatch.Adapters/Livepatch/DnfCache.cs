@@ -20,7 +20,7 @@ internal static class DnfCache
         var kernels = DnfOutput.ParseKernels(answer.Output, package);
         var patches = DnfOutput.ParsePatches(Ask(DnfOutput.PatchQuery).Output);
         // With skip_if_unavailable, dnf goes on without that repository.
-        if (patches.Count == 0 && answer.Errors.Contains(NoCache, StringComparison.Ordinal))
+        if ((kernels.Count == 0 || patches.Count == 0) && answer.Errors.Contains(NoCache, StringComparison.Ordinal))
             throw new ToolFailedException("dnf", null, NoMetadata);
         var repository = kernels.OrderBy(one => one.Kernel.Built).Select(one => one.Repository).LastOrDefault();
         var date = DnfOutput.ParseDate($"{answer.Output}\n{answer.Errors}", repository);

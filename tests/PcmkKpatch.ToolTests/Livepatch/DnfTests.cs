@@ -19,6 +19,27 @@ internal sealed class DnfTests
         Assert.That(Dnf.ListKernelsWithPatches(), Is.EquivalentTo((string[])[Rpms.Kernel, Other]));
     });
 
+    [Test]
+    public void a_query_of_the_self_check_is_waited_for() => PackageNode.Run([], [Rpms.Patch(3)], _ =>
+    {
+        // It holds dnf's lock until dnf has been refused once.
+        const string Query =
+            """
+            printf %s $$ >/var/cache/dnf/metadata_lock.pid
+            for _ in $(seq 1200); do grep -qs 'already locked' /var/log/dnf.log && break; sleep 0.1; done
+            rm /var/cache/dnf/metadata_lock.pid
+            """;
+        File.WriteAllText("/var/query", Query);
+        File.Delete("/var/log/dnf.log");
+        var started = Shell.Script(
+            "sh /var/query --cacheonly >/dev/null 2>&1 & until [ -s /var/cache/dnf/metadata_lock.pid ]; do :; done",
+            []);
+        Assert.That(started.ExitCode, Is.Zero, started.ToString());
+
+        Assert.That(Dnf.Offers(Rpms.Kernel), Has.Count.EqualTo(1));
+        Assert.That(File.ReadAllText("/var/log/dnf.log"), Does.Contain("already locked"));
+    });
+
     // As in Red Hat's repositories.
     [Test]
     public void a_new_patch_is_found_although_the_metadata_lasts_for_a_day() => PackageNode.Run([], [], node =>
