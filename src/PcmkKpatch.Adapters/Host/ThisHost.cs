@@ -73,6 +73,7 @@ internal sealed class ThisHost(Func<string> node) : IHost
     {
         LosesQuorumDevice = FactReader.Try(() => IsLostAtBoot(QuorumDevice)),
         SbdDelay = FactReader.Try(Sbd.ReadDelay),
+        MissingModules = FactReader.Try(new KernelModules().FindMissingAtNextBoot),
     };
 
     private static bool IsLostAtBoot(string unit) => SystemdUnits.MayRun(unit) && !SystemdUnits.Read(unit).Enabled;

@@ -86,6 +86,11 @@ public static class RebootSafety
             yield return Catalogue.RebootUnknown.With(node, unknown);
         else if (units.Count > 0)
             yield return Catalogue.RebootUnitEnabled.With(node, string.Join(' ', units));
+        // If the services do not move back, the lack would only show when the next node is drained.
+        if (!start.MissingModules.IsKnown(out var missing, out unknown))
+            yield return Catalogue.RebootModulesUnknown.With(node, unknown);
+        else if (missing is not null)
+            yield return Catalogue.RebootModulesMissing.With(node, missing.Kernel, string.Join(", ", missing.Names));
     }
 
     // With shutdown-lock, what was active on a node that shuts down in an orderly way stays stopped until it is back.

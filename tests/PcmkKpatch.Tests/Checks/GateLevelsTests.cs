@@ -46,6 +46,8 @@ public sealed class GateLevelsTests
                     ["reboot.unknown"] = GateLevel.Refuse,
                     ["reboot.wait-for-all"] = GateLevel.Refuse,
                     ["reboot.without-patch"] = GateLevel.Warn,
+                    ["reboot.modules-missing"] = GateLevel.Warn,
+                    ["reboot.modules-unknown"] = GateLevel.Warn,
                     ["fleet.kernel-drift"] = GateLevel.Warn,
                     ["fleet.package-drift"] = GateLevel.Warn,
                     ["fleet.patch-drift"] = GateLevel.Warn,

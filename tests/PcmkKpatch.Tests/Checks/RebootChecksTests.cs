@@ -33,6 +33,20 @@ public sealed class RebootChecksTests
         Assert.That(RebootSafety.CheckStartAlone(votes, "a").Any(), Is.EqualTo(isRefused));
     }
 
+    [Test]
+    public void modules_that_the_next_kernel_lacks_are_a_warning_that_you_can_make_a_refusal()
+    {
+        var missing = Fact.Known<MissingModules?>(new(New, ["drbd", "sctp"]));
+        var issue = Check(s_start with { MissingModules = missing }).Single();
+
+        Assert.That(issue.Id, Is.EqualTo("reboot.modules-missing"));
+        Assert.That(GateLevels.Default.LevelOf(issue), Is.EqualTo(GateLevel.Warn));
+        Assert.That(GateLevels.Parse($"{issue.Id}=refuse", out _)!.LevelOf(issue), Is.EqualTo(GateLevel.Refuse));
+        Assert.That(
+            Check(s_start with { MissingModules = Fact.Unknown<MissingModules?>("no modules.dep") }).Single().Id,
+            Is.EqualTo("reboot.modules-unknown"));
+    }
+
     [TestCase(89, null)]
     [TestCase(90, "reboot.sbd-delay")]
     public void sbd_must_start_before_systemd_gives_up(int seconds, string? id)
