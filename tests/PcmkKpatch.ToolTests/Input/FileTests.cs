@@ -65,12 +65,11 @@ public sealed class FileTests
     });
 
     [Test]
-    public void settings_of_grub_that_others_can_change_are_not_run() => OnRhel("xfs", () =>
+    public void a_setting_of_grub_that_depends_on_a_command_is_unknown() => OnRhel("xfs", () =>
     {
-        File.WriteAllText("/etc/default/grub", "touch /boot/was-run\n");
-        File.SetUnixFileMode("/etc/default/grub", (UnixFileMode)0b110_110_110);
+        File.WriteAllText("/etc/default/grub", "GRUB_DEFAULT=$(touch /boot/was-run)\n");
 
-        Assert.That(new BootLoader().ReadNextKernel().Unknown, Does.Contain("can be changed by others than root"));
+        Assert.That(new BootLoader().ReadNextKernel().Unknown, Does.StartWith("/etc/default/grub: GRUB_DEFAULT"));
         Assert.That("/boot/was-run", Does.Not.Exist);
     });
 }
