@@ -356,8 +356,21 @@ internal sealed partial class Records : JsonSerializerContext
         };
     }
 
-    private static JsonNode? Node(ReadOnlySpan<byte> json) =>
-        JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { AllowDuplicateProperties = false });
+    private static JsonNode? Node(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            // A node only decodes a text when it is used, and then throws no JsonException for a damaged one.
+            for (var reader = new Utf8JsonReader(json); reader.Read();)
+                _ = reader.TokenType is JsonTokenType.PropertyName or JsonTokenType.String ? reader.GetString() : null;
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new JsonException("it has a text that is not valid UTF-8", e);
+        }
+
+        return JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { AllowDuplicateProperties = false });
+    }
 
     // Without this, the generated reader sets a missing member to null, and not to its default.
     private static void RequireAll(JsonTypeInfo type)

@@ -108,7 +108,7 @@ internal sealed class CibDocument
             if (Find(text, tagEnd, close, "<lrm"u8) is { } history)
             {
                 historyStart = history;
-                historyEnd = TagEnd(text, history);
+                historyEnd = TagEnd(text[..close], history);
                 if (!IsEmptyElement(text, historyEnd))
                 {
                     var closing = Find(text, historyEnd, close, "</lrm>"u8) ?? throw XmlText.Incomplete(CibAdmin.Name);
