@@ -20,7 +20,7 @@ public static partial class Catalogue
 
     public static readonly IssueKind VersionValueUnknown = new(
         "version.value-unknown",
-        "pcmk-kpatch 0.1.0 on {nodes} does not understand this spelling of the parameter {name}",
+        "pcmk-kpatch 0.1.0 on {nodes} does not understand the value of the parameter {name}",
         "upgrade pcmk-kpatch there, or write it in this way: {command}. Then run: pcmk-kpatch resume")
     { ActionRequired = true };
 }

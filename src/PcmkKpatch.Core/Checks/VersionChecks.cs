@@ -16,6 +16,18 @@ public static partial class VersionChecks
         "rollback", "soak", "timezone", "transition_timeout", "window",
     ];
 
+    // Its agent does not start with any other id in "gates".
+    private static readonly string[] s_gatesOfOlder =
+    [
+        "dlm.drain", "drain.blocked", "drain.failcount", "drain.interleave", "drain.leftover-constraint",
+        "drain.orphaned", "drain.unmanaged", "fencing.device-failed", "fencing.disabled", "fencing.last-failed",
+        "fencing.no-device", "fencing.recent", "fencing.unknown", "fleet.kernel-drift", "fleet.oldest-alone",
+        "fleet.package-drift", "fleet.patch-drift", "fleet.version-drift", "kernel.next-without-patches",
+        "kernel.patch-unsupported", "kernel.support-unknown", "kernel.unsupported", "reboot.again",
+        "reboot.kernel-incomplete", "reboot.other-kernel", "reboot.unknown", "reboot.wait-for-all",
+        "reboot.without-patch", "survivable.capacity", "survivable.quorum", "survivable.stranded", "survivable.unknown",
+    ];
+
     /// <summary>For "status". A rollout works all the same.</summary>
     public static Issue? DescribeOlder(ClusterView view) =>
         FindOlder(view) is { Count: > 0 } older ? Catalogue.VersionOlderNode.With(older) : null;
@@ -71,6 +83,8 @@ public static partial class VersionChecks
             plain = $"{Math.Ceiling(Durations.Read(plain, out _)!.Value.TotalSeconds)}s";
         else if (name == "window")
             plain = Seconds().Replace(plain, "");
+        else if (name == "gates")
+            plain = string.Join(", ", plain.Split(", ").Where(gate => s_gatesOfOlder.Contains(gate.Split('=')[0])));
 
         // It allows spaces around the parts of a list, and any letter case in the days of a window and in "UTC".
         static string Squeeze(string text) => text.Replace(" ", "", StringComparison.Ordinal);

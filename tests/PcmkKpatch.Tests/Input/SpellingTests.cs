@@ -90,7 +90,8 @@ public sealed class SpellingTests
 
     [TestCase("soak", "1500ms", "1.5s", "2s")]
     [TestCase("window", "Sat 0:00-23:59:59", "Sat 00:00-23:59:59", "Sat 00:00-23:59")]
-    public void an_older_release_is_less_exact(string name, string typed, string plain, string older)
+    [TestCase("gates", "reboot.modules-missing=OFF", "reboot.modules-missing=off", "")]
+    public void an_older_release_knows_less(string name, string typed, string plain, string older)
     {
         Assert.That(Parameters.Respell(name, typed), Is.EqualTo(plain));
         Assert.That(VersionChecks.RespellForOlder(name, plain), Is.EqualTo(older));
