@@ -57,8 +57,6 @@ public static class EnumText
 /// <summary>What administrators write. The readers of its values are in the folder Input.</summary>
 internal static class AdminText
 {
-    private const int LongestFile = 64 * 1024;
-
     /// <summary>
     /// The text with single spaces between its words, and with hyphens for the dashes that a word processor writes.
     /// </summary>
@@ -73,8 +71,6 @@ internal static class AdminText
     /// <returns>What is wrong in which line; null if the file is valid.</returns>
     public static string? CheckTable(string text, string head, Func<string[], string?> check)
     {
-        if (text.Length > LongestFile)
-            return $"it is longer than {LongestFile} characters";
         var number = 0;
         var hasHead = false;
         foreach (var line in text.Split('\n'))

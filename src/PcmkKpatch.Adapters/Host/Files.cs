@@ -177,7 +177,9 @@ internal static class Files
     {
         try
         {
-            return ReadIfThere(path, ReadText) is { } text ? EnvironmentFile.Find(text, name) : null;
+            // systemd knows no byte order mark.
+            var bytes = ReadIfThere(path, file => ReadBytes(file, LargestText));
+            return bytes is null ? null : EnvironmentFile.Find(Encoding.UTF8.GetString(bytes), name);
         }
         catch (FormatException e)
         {
