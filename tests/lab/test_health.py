@@ -42,6 +42,25 @@ def test_a_unit_that_fails_while_the_node_is_watched_parks_it(rollout):
     lab.on(running, ["pcmk-kpatch", "abort"], timeout=120)
 
 
+def test_ordinary_spellings_are_read_and_the_words_of_a_check_reach_every_node(rollout):
+    lab = rollout.lab
+    script = "#!/bin/sh\n! test -e /root/sick || { echo 'Größe: 0'; echo 'Warning: old' >&2; exit 3; }\n"
+    for index in rollout.nodes:
+        lab.on(index, ["sh", "-c", 'printf %s "$1" >/root/check; chmod 755 /root/check; rm -f /root/sick', "sh", script])
+    spellings = {"window": "Monday-Sunday 12am-12am;", "timezone": "europe/berlin", "order": "NODE2 node1", "reboot": "False"}
+    rollout.change(health_check="/root/check", soak="10 minutes", **spellings)
+    try:
+        rollout.install_patch()
+        assert rollout.wait_holder_in("soak") == 2
+        lab.on(2, ["touch", "/root/sick"])
+        rollout.wait_token("parked", 120)
+        lab.wait_until("node1 shows the line of node2", lambda: "Größe: 0" in str(rollout.status(1)["nodes"]), 60)
+        lab.on(2, ["rm", "/root/sick"])
+        lab.on(2, ["pcmk-kpatch", "abort"], timeout=120)
+    finally:
+        rollout.change(**dict.fromkeys(spellings, ""))
+
+
 def test_a_failed_health_check_parks_the_node(rollout):
     lab = rollout.lab
     for index in rollout.nodes:
