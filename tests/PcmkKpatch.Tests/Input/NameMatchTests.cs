@@ -50,10 +50,11 @@ public sealed class NameMatchTests
     {
         var policy = Parameters.Defaults with { HealthCheck = "/good", Notify = "/gone" };
 
-        var issues = ParameterChecks.CheckPrograms(policy, path => path == "/gone" ? "/gone does not exist" : null);
+        var issue = ParameterChecks.CheckPrograms(policy, path => path == "/gone" ? "/gone does not exist" : null)
+            .Single();
 
-        Assert.That(issues.Single().Id, Is.EqualTo("agent.program"));
-        Assert.That(issues.Single().Why, Does.Contain("notify").And.Contain("/gone does not exist"));
+        Assert.That(issue.Id, Is.EqualTo("agent.program"));
+        Assert.That(issue.Why, Does.Contain("notify").And.Contain("/gone does not exist"));
     }
 
     private static ClusterConfig ConfigWith(string name, string value) => Views.Config with

@@ -70,6 +70,6 @@ public sealed class FileTests
         File.WriteAllText("/etc/default/grub", "GRUB_DEFAULT=$(touch /boot/was-run)\n");
 
         Assert.That(new BootLoader().ReadNextKernel().Unknown, Does.StartWith("/etc/default/grub: GRUB_DEFAULT"));
-        Assert.That("/boot/was-run", Does.Not.Exist);
+        Assert.That(File.Exists("/boot/was-run"), Is.False);
     });
 }
