@@ -73,7 +73,7 @@ internal static class AdminText
     {
         var number = 0;
         var hasHead = false;
-        foreach (var line in text.Split('\n'))
+        foreach (var line in text.ReplaceLineEndings("\n").Split('\n'))
         {
             number++;
             var words = line.Split('#')[0].Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);

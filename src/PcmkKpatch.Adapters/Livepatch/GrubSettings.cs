@@ -14,7 +14,11 @@ internal sealed record GrubSettings(string Default, string UsesEntryFiles)
         try
         {
             var script = new ShellFile(Files.ReadIfThere(File, Files.ReadText) ?? "");
-            return new(script.Find("GRUB_DEFAULT"), script.Find("GRUB_ENABLE_BLSCFG"));
+            var settings = new GrubSettings(script.Find("GRUB_DEFAULT"), script.Find("GRUB_ENABLE_BLSCFG"));
+            // To a shell, "saved" with a carriage return is another word.
+            return settings.Default.EndsWith('\r')
+                ? throw new FormatException($"it has the line endings of Windows. Run: sed -i 's/\\r$//' {File}")
+                : settings;
         }
         catch (FormatException e)
         {

@@ -64,12 +64,13 @@ public sealed class FileTests
         Assert.That(loader.ReadNextKernel().OrNull(), Is.EqualTo(Old));
     });
 
-    [Test]
-    public void a_setting_of_grub_that_depends_on_a_command_is_unknown() => OnRhel("xfs", () =>
+    [TestCase("GRUB_DEFAULT=$(touch /boot/was-run)\n", "GRUB_DEFAULT depends on a command")]
+    [TestCase("GRUB_DEFAULT=saved\r\n", "it has the line endings of Windows")]
+    public void a_setting_of_grub_that_is_not_clear_is_unknown(string file, string why) => OnRhel("xfs", () =>
     {
-        File.WriteAllText("/etc/default/grub", "GRUB_DEFAULT=$(touch /boot/was-run)\n");
+        File.WriteAllText("/etc/default/grub", file);
 
-        Assert.That(new BootLoader().ReadNextKernel().Unknown, Does.StartWith("/etc/default/grub: GRUB_DEFAULT"));
+        Assert.That(new BootLoader().ReadNextKernel().Unknown, Does.StartWith($"/etc/default/grub: {why}"));
         Assert.That(File.Exists("/boot/was-run"), Is.False);
     });
 }
