@@ -71,10 +71,10 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
     /// <param name="view">The cluster.</param>
     /// <param name="token">The token.</param>
     /// <param name="histories">The last runs of all nodes.</param>
-    /// <param name="pause">The parameter pause.</param>
+    /// <param name="policy">The agent's parameters.</param>
     /// <param name="now">The system clock.</param>
     public static CompletionEstimate? Of(
-        ClusterView view, Token? token, IReadOnlyList<NodeHistory> histories, TimeSpan pause, DateTimeOffset now)
+        ClusterView view, Token? token, IReadOnlyList<NodeHistory> histories, Policy policy, DateTimeOffset now)
     {
         if (token is not { State: TokenState.Held, IsRehearsal: false })
             return null;
@@ -84,9 +84,14 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
         var times = histories.Select(TimeOfLastRun).OfType<TimeSpan>().Order().ToList();
         if (times.Count == 0)
             return new CompletionEstimate(nodes.Count - open, nodes.Count, null);
-        var median = times[times.Count / 2];
-        return new CompletionEstimate(
-            nodes.Count - open, nodes.Count, Remaining(median + pause, open, token, now));
+        var perNode = times[times.Count / 2] + policy.Soak + policy.Pause;
+        // The second node waits until the first one has carried services.
+        var trial = open == nodes.Count && open > 1 ? policy.Soak : TimeSpan.Zero;
+        var laterRuns = (open - 1) * (perNode + s_betweenNodes);
+        var state = NodeState.Parse(view.Node(token.Node)?.State ?? "");
+        var current = Remaining(perNode, token, now);
+        var certain = CertainTime(state, policy, now);
+        return new(nodes.Count - open, nodes.Count, (current > certain ? current : certain) + trial + laterRuns);
     }
 
     /// <summary>The estimate in one line.</summary>
@@ -110,21 +115,26 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
     }
 
     // If the current run takes longer than usual, it may end at any time.
-    private static TimeSpan Remaining(TimeSpan timePerNode, int open, Token token, DateTimeOffset now)
+    private static TimeSpan Remaining(TimeSpan timePerNode, Token token, DateTimeOffset now)
     {
-        var passed = CibText.Moment(token.Since) is { } since && now > since ? now - since : TimeSpan.Zero;
-        var currentRun = passed < timePerNode ? timePerNode - passed : TimeSpan.Zero;
-        return currentRun + ((open - 1) * (timePerNode + s_betweenNodes));
+        var passed = token.Time is { } since && now > since ? now - since : TimeSpan.Zero;
+        return passed < timePerNode ? timePerNode - passed : TimeSpan.Zero;
     }
 
-    // Without the pause, because the parameter may have changed since. And only one run waits for the trial.
+    // But not before its countdown, and the waits that follow it.
+    private static TimeSpan CertainTime(NodeState state, Policy policy, DateTimeOffset now) =>
+        (Countdown.Split(state.Text).Countdown?.TimeLeft(now) ?? TimeSpan.Zero)
+        + (state.RunPhase < Phase.Soak ? policy.Soak : TimeSpan.Zero)
+        + (state.RunPhase < Phase.Pause ? policy.Pause : TimeSpan.Zero);
+
+    // Without the soak and the pause, because the parameters may have changed since. And only one run has the trial.
     private static TimeSpan? TimeOfLastRun(NodeHistory history)
     {
         if (history.Runs.FirstOrDefault(run => run.IsGood) is not { } last)
             return null;
-        var pause = last.Phases.FirstOrDefault(phase => phase.Name == Phase.Pause.Word())?.Took ?? TimeSpan.Zero;
-        var trials = last.Phases.Where(phase => phase.Name == Phase.Trial.Word());
-        return trials.Aggregate(last.Took - pause, (time, trial) => time - trial.Took);
+        var waits = last.Phases
+            .Where(phase => EnumText.Parse<Phase>(phase.Name) is Phase.Trial or Phase.Soak or Phase.Pause);
+        return waits.Aggregate(last.Took, (time, wait) => time - wait.Took);
     }
 }
 

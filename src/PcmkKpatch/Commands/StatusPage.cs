@@ -26,14 +26,14 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
     private IEnumerable<LiveLine> Head()
     {
         yield return new("Rollout", report.Summary, ToneOfVerdict());
-        var hasRebootStep = report.Reboots.Any(reboot => reboot.NextStep is not null && HasAnswered(reboot));
+        var hasRebootStep = DescribeReboots(report.Reboots.Where(reboot => reboot.NextStep is not null)).Any();
         var otherwise = hasRebootStep ? "nothing urgent, but see Reboot below" : "nothing";
         yield return new("To do", report.WhatToDo ?? report.Hint ?? otherwise) { HasCommands = true };
-        var (cluster, pause) = (query.Cluster, query.Policy.Pause);
+        var (cluster, policy) = (query.Cluster, query.Policy);
         // If you must act, nobody knows when it ends.
         if (report.WhatToDo is not null)
             yield break;
-        if (CompletionEstimate.Of(cluster.View, Token, cluster.Histories, pause, query.Now) is { Nodes: > 0 } estimate)
+        if (CompletionEstimate.Of(cluster.View, Token, cluster.Histories, policy, query.Now) is { Nodes: > 0 } estimate)
         {
             var share = (double)estimate.Done / estimate.Nodes;
             yield return LiveLine.WithBar("Progress", share, estimate.Describe(query.Now));
@@ -78,7 +78,7 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
             yield return new("Warning", warning) { HasCommands = true };
         if (report.Rehearsal is { } rehearsal)
             yield return new("Rehearse", rehearsal.ToString()) { HasCommands = true };
-        foreach (var reboot in RebootStatus.Describe(report.Reboots.Where(HasAnswered)))
+        foreach (var reboot in DescribeReboots(report.Reboots))
             yield return new("Reboot", reboot) { HasCommands = true };
         foreach (var drift in report.Drifts.Where(IsWorthALine))
         {
@@ -101,6 +101,9 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
 
     private bool IsQuarantineExplained(string patch) => report.Summary.Contains(patch, StringComparison.Ordinal)
         && report.Summary.Contains("quarantined", StringComparison.Ordinal);
+
+    private IEnumerable<string> DescribeReboots(IEnumerable<RebootStatus> reboots) =>
+        RebootStatus.Describe(reboots.Where(HasAnswered));
 
     // A node answers within minutes after its agent has started, and after it has got a patch.
     private bool HasAnswered(RebootStatus reboot) => query.Cluster.View.Node(reboot.Node) is { } node

@@ -21,7 +21,7 @@ public sealed class LiveStatusTests
         var view = Cluster(("a", "drain"), ("b", "waiting token.held"), ("c", "due"), ("d", "patched"));
         var token = Token.Held("a", "r", "b", s_now.AddSeconds(-60));
         var expected = CompletionEstimate.Of(
-            view, token, [History(540), History(100), History(90)], TimeSpan.FromSeconds(20), s_now)!;
+            view, token, [History(540), History(100), History(90)], Waits(pause: 20), s_now)!;
 
         Assert.That(expected, Is.EqualTo(new CompletionEstimate(1, 4, TimeSpan.FromSeconds(120 - 60 + (2 * 121)))));
         Assert.That(expected.Describe(s_now), Is.EqualTo("1 of 4 nodes done; end at about 05:35 UTC, in 6 min"));
@@ -32,7 +32,7 @@ public sealed class LiveStatusTests
     {
         var view = Cluster(("a", "drain"), ("b", "patched"), ("failed", "stalled: a task"), ("standby", ""));
         var token = Token.Held("a", "r", "b", s_now);
-        var estimate = CompletionEstimate.Of(view, token, [], TimeSpan.Zero, s_now);
+        var estimate = CompletionEstimate.Of(view, token, [], Waits(), s_now);
 
         Assert.That(estimate, Is.EqualTo(new CompletionEstimate(1, 3, null)));
     }
@@ -44,12 +44,12 @@ public sealed class LiveStatusTests
 
         Assert.That(
             CompletionEstimate
-                .Of(view, Token.Held("a", "r", "b", s_now.AddHours(-1)), [History(60)], TimeSpan.Zero, s_now)!
+                .Of(view, Token.Held("a", "r", "b", s_now.AddHours(-1)), [History(60)], Waits(), s_now)!
                 .Left,
             Is.EqualTo(TimeSpan.Zero));
         Assert.That(
             CompletionEstimate
-                .Of(view, Token.Held("a", "r", "b", s_now.AddHours(1)), [History(60)], TimeSpan.Zero, s_now)!
+                .Of(view, Token.Held("a", "r", "b", s_now.AddHours(1)), [History(60)], Waits(), s_now)!
                 .Left,
             Is.EqualTo(TimeSpan.FromMinutes(1)),
             "a holder whose clock is ahead");
@@ -59,7 +59,7 @@ public sealed class LiveStatusTests
     public void without_a_successful_run_the_estimate_is_unknown()
     {
         var expected = CompletionEstimate.Of(
-            Cluster(("a", "load"), ("b", "due")), Token.Held("a", "r", "b", s_now), [], TimeSpan.Zero, s_now)!;
+            Cluster(("a", "load"), ("b", "due")), Token.Held("a", "r", "b", s_now), [], Waits(), s_now)!;
 
         Assert.That(
             expected.Describe(s_now),
@@ -78,7 +78,7 @@ public sealed class LiveStatusTests
             ]);
         TimeSpan? Left(params NodeHistory[] histories) =>
             CompletionEstimate
-                .Of(Cluster(("a", "drain")), Token.Held("a", "r", "b", s_now), histories, TimeSpan.Zero, s_now)!
+                .Of(Cluster(("a", "drain")), Token.Held("a", "r", "b", s_now), histories, Waits(), s_now)!
                 .Left;
 
         Assert.That(Left(paused), Is.EqualTo(TimeSpan.FromSeconds(40)));
@@ -89,6 +89,19 @@ public sealed class LiveStatusTests
             "a pause that begins after the end is ignored");
         Assert.That(
             Left(new NodeHistory("a", [Summary(100) with { Verdict = "refused" }]), new NodeHistory("b", [])), Is.Null);
+    }
+
+    [TestCase("drain", "due", 0, 100 + 60 + 101)]
+    [TestCase("trial: waiting (60 s, until 2026-11-27T05:30:50Z)", "patched", 90, 50 + 60)]
+    [TestCase("soak: watching (60 s, until 2026-11-27T05:30:50Z)", "patched", 90, 50)]
+    public void the_estimate_counts_todays_soak_and_the_trial(string state, string other, int passed, int left)
+    {
+        NodeHistory[] histories = [new("a", [WithPhases(("load", 0), ("soak", 40))])];
+        var token = Token.Held("a", "r", "b", s_now.AddSeconds(-passed));
+
+        var estimate = CompletionEstimate.Of(Cluster(("a", state), ("b", other)), token, histories, Waits(60), s_now);
+
+        Assert.That(estimate!.Left, Is.EqualTo(TimeSpan.FromSeconds(left)));
     }
 
     [Test]
@@ -104,7 +117,7 @@ public sealed class LiveStatusTests
                     Token.Parked("a", "r", "b", s_now, "why"),
                     Token.Held("a", "r", "b", s_now, TokenUse.Rehearsal),
                 ])
-            Assert.That(CompletionEstimate.Of(view, token, [History(60)], TimeSpan.Zero, s_now), Is.Null);
+            Assert.That(CompletionEstimate.Of(view, token, [History(60)], Waits(), s_now), Is.Null);
     }
 
     [TestCase("drain", true, Tone.Busy)]
@@ -191,6 +204,9 @@ public sealed class LiveStatusTests
             "a tenth of a second is a fiftieth of five");
         Assert.That(budget.TimeToWait(TimeSpan.FromSeconds(6)), Is.EqualTo(TimeSpan.Zero));
     }
+
+    private static Policy Waits(int soak = 0, int pause = 0) =>
+        Parameters.Defaults with { Soak = TimeSpan.FromSeconds(soak), Pause = TimeSpan.FromSeconds(pause) };
 
     private static NodeHistory History(int seconds) => new("a", [Summary(seconds)]);
 

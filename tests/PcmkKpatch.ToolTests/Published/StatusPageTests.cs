@@ -134,6 +134,7 @@ public sealed class StatusPageTests
                 Verdict = verdict.Word(),
                 Began = s_since.AddSeconds(-75),
                 Ended = s_since,
+                Phases = [new("soak", TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(60))],
                 Patch = New,
                 Build = "abcd",
             },
