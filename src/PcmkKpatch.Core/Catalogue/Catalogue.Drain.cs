@@ -59,7 +59,8 @@ public static partial class Catalogue
     public static readonly IssueKind DrainUnmanaged = new(
         "drain.unmanaged",
         "{resource} is active on {node}, but unmanaged, so it cannot move",
-        "pcs resource manage {resource}")
+        "pcs resource manage {resource}. For a fence device: crm_resource --resource {resource} --meta "
+            + "--set-parameter is-managed --parameter-value true")
     { IsSettable = true };
 
     public static readonly IssueKind DrainInterleave = new(

@@ -231,7 +231,7 @@ public static partial class Catalogue
 
     public static readonly IssueKind StorageNotCloned = new(
         "storage.not-cloned", "{resource} is not in a clone, so it runs on one node only")
-    { Command = "pcs resource clone {resource} interleave=true", Severity = Severity.Warning };
+    { Command = "pcs resource clone {resource} meta interleave=true", Severity = Severity.Warning };
 
     public static readonly IssueKind StorageOnFail = new(
         "storage.on-fail",

@@ -66,7 +66,7 @@ public sealed class StorageSetupChecksTests
         var issues = StorageSetupChecks.Check(Config("freeze", s_dlm, s_fs with { CloneId = "" }));
 
         var issue = issues.Expect("warning storage.not-cloned")[0];
-        Assert.That(issue.Command, Is.EqualTo("pcs resource clone fs interleave=true"));
+        Assert.That(issue.Command, Is.EqualTo("pcs resource clone fs meta interleave=true"));
     }
 
     [Test]
