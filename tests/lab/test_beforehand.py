@@ -104,6 +104,5 @@ def test_the_estimate_of_plan_is_within_a_factor_of_one_and_a_half(rollout):
         took = time.monotonic() - began
     finally:
         rollout.change(soak="1s")
-    print(took, report["estimated_seconds_of_all"])
     assert report["estimated_from"] == "run"
     assert 1 / 1.5 < report["estimated_seconds_of_all"] / took < 1.5

@@ -55,8 +55,10 @@ def test_the_advice_of_check_corrects_the_agents_definition(rollout):
         lab.wait_until("the agent is started on all nodes again", lambda: lab.idle() and rollout.agents(busy=True) == len(rollout.nodes), 120)
 
 
-def test_right_after_the_start_of_the_agent_it_only_says_ready(rollout):
+def test_right_after_the_start_of_the_agent_it_finds_nothing_more_than_later(rollout):
     lab = rollout.lab
+    # No vendor supports the kernel of these nodes, for example.
+    lasting = set(check(rollout)[1])
     lab.on(1, "pcs resource disable kpatch-clone", timeout=120)
     rollout.wait_stopped()
     # As on nodes that have never had the agent.
@@ -64,8 +66,10 @@ def test_right_after_the_start_of_the_agent_it_only_says_ready(rollout):
         lab.on(index, "systemctl stop pcmk-kpatch-self-check.service; rm -f /run/pcmk-kpatch/facts; "
                       "attrd_updater --private --name kpatch-findings --delete; "
                       "for name in state kernel patch product packages version; do attrd_updater --name kpatch-$name --delete; done")
-    shown = lab.on(1, "pcs resource enable kpatch-clone && pcmk-kpatch check", timeout=180).stdout
-    assert shown == "Check    ready\n"
+    report = json.loads(lab.on(1, "pcs resource enable kpatch-clone && pcmk-kpatch check --json", timeout=180).stdout)
+    assert {finding["id"] for finding in report["findings"]} <= lasting, report
+    assert not [id_ for id_ in lasting if id_.startswith(("fleet.", "plan.", "node."))]
+    assert report["not_checked"] == []
 
 
 def test_a_device_for_each_node_without_its_name_is_the_cause(rollout):
@@ -77,7 +81,6 @@ def test_a_device_for_each_node_without_its_name_is_the_cause(rollout):
         plan = json.loads(lab.on(1, "pcmk-kpatch plan --json --node node1", check=False, timeout=180).stdout)
         [refusal] = plan["nodes"][0]["refused"]
         assert "pcs stonith update for1 pcmk_host_list=" in refusal["why"] + refusal["remedy"], refusal
-        print(refusal)
     finally:
         lab.on(1, "pcs stonith enable fencing; pcs stonith delete for1; pcs stonith delete for2", timeout=180)
         lab.wait_until("the cluster is idle", lab.idle)
