@@ -47,7 +47,7 @@ public static class Causes
         // Something cannot be read.
         ([ClusterUnknown], Link.Always, [TokenUnknown, QuorumUnknown, CorosyncUnknown, .. s_unknownWithoutCib]),
         ([TokenUnknown], Link.Always, [TokenMissing]),
-        ([TokenUnknown], Link.SameTool, s_unknownWithoutCib),
+        ([TokenUnknown], Link.SameTool, [KernelUnknown, .. s_unknownWithoutCib]),
         ([DrainForecastUnknown], Link.SameTool, [SurvivableUnknown, FencingUnknown]),
         ([SurvivableUnknown], Link.SameTool, [QuorumUnknown]),
 

@@ -62,10 +62,14 @@ internal sealed class RehearsalFollower(
             var state = NodeState.Parse(view.Node(node)?.State ?? "");
             if (_progress.OutcomeOn(node) is { } outcome)
                 Show(node, RehearsedNode.Of(node, outcome).Ended);
-            else if (state.Word is not ("" or "idle" or "due") && !state.IsWaitingForPermission)
+            else if (IsNews(state))
                 Show(node, state.ToString());
         }
     }
+
+    // A good result without an outcome is that of an earlier run or rehearsal.
+    private static bool IsNews(NodeState state) => state.Word is not ("" or "idle" or "due")
+        && !state.IsWaitingForPermission && EnumText.Parse<Verdict>(state.Word)?.IsSuccessOrRehearsed() != true;
 
     private void Show(string node, string what)
     {
