@@ -22,24 +22,27 @@ internal static class DnfCache
         // With skip_if_unavailable, dnf goes on without that repository.
         if ((kernels.Count == 0 || patches.Count == 0) && answer.Errors.Contains(NoCache, StringComparison.Ordinal))
             throw new ToolFailedException("dnf", null, NoMetadata);
-        var repository = kernels.OrderBy(one => one.Kernel.Built).Select(one => one.Repository).LastOrDefault();
-        var date = DnfOutput.ParseDate($"{answer.Output}\n{answer.Errors}", repository);
-        return new KernelOffers([.. kernels.Select(one => one.Kernel).Distinct()], patches, date);
+        DateOnly? today = kernels.Count + patches.Count > 0 ? DateOnly.FromDateTime(DateTime.UtcNow) : null;
+        var date = DnfOutput.ParseLastCheck(answer.Errors) ?? today;
+        return new KernelOffers([.. kernels.Select(one => one.Kernel).Distinct()], patches, date)
+        {
+            Repository = kernels.OrderBy(one => one.Kernel.Built).Select(one => one.Repository).LastOrDefault(),
+        };
     }
 
     /// <summary>
-    /// The advisories of all kernels of the same kind as that one. Their CVEs are only read if one is about a newer
-    /// kernel, because dnf then prints those of all packages.
+    /// The advisories of all kernels of the same kind as that one, and when that repository made its metadata. Their
+    /// CVEs are only read if one is about a newer kernel, because dnf then prints those of all packages.
     /// </summary>
-    public static IReadOnlyList<Advisory> ReadAdvisories(string release)
+    public static (IReadOnlyList<Advisory> All, DateOnly? Made) ReadAdvisories(string release, string? repository)
     {
         var package = new KernelPackage(release);
-        string[] query = ["updateinfo", "list", "--all", package.Name];
+        string[] query = ["updateinfo", "list", "--all", "--verbose", package.Name];
         var list = Ask(query).Output;
         var advisories = DnfOutput.ParseAdvisories(list, withCves: "", package);
-        return advisories.Any(advisory => KernelRelease.IsNewer(advisory.Kernel, than: release))
-            ? DnfOutput.ParseAdvisories(list, Ask([.. query, "--with-cve"]).Output, package)
-            : advisories;
+        if (advisories.Any(advisory => KernelRelease.IsNewer(advisory.Kernel, than: release)))
+            advisories = DnfOutput.ParseAdvisories(list, Ask([.. query, "--with-cve"]).Output, package);
+        return (advisories, DnfOutput.ParseMade(list, repository));
     }
 
     /// <summary>True if a query has failed for that reason only because dnf has no metadata.</summary>
@@ -53,7 +56,7 @@ internal static class DnfCache
     {
         try
         {
-            return Dnf.Ask([.. query, "--cacheonly", "--verbose", Dnf.WithExcluded], s_deadline);
+            return Dnf.Ask([.. query, "--cacheonly", Dnf.WithExcluded], s_deadline);
         }
         catch (ToolFailedException e) when (e.Reason.Contains(NoCache, StringComparison.Ordinal))
         {

@@ -41,22 +41,15 @@ internal static class DnfOutput
            select (new OfferedKernel(release, entry.Built), entry.Repository),
     ];
 
-    /// <summary>
-    /// How old the metadata is, from what dnf prints with --verbose: when that repository made it, or when dnf last
-    /// asked for newer one, whichever is earlier. Null if no repository is enabled.
-    /// </summary>
-    /// <param name="log">Its output and its errors.</param>
-    /// <param name="repository">Null for the newest of all.</param>
-    public static DateOnly? ParseDate(string log, string? repository)
-    {
-        var lines = log.Split('\n');
-        var made = lines.Select(line => line.Split(": using metadata from "))
-            .Where(words => words.Length == 2 && (repository is null || words[0] == repository))
-            .Max(words => ParseTime(words[1]));
-        var asked = lines.Where(line => line.StartsWith("Last metadata expiration check: ", StringComparison.Ordinal))
-            .Min(line => ParseTime(line.Split(" ago on ")[^1]));
-        return asked < made || made is null ? asked : made;
-    }
+    /// <summary>When dnf last asked for newer metadata. Null if that was in this second, or never.</summary>
+    public static DateOnly? ParseLastCheck(string errors) => errors.Split('\n')
+        .Where(line => line.StartsWith("Last metadata expiration check: ", StringComparison.Ordinal))
+        .Min(line => ParseTime(line.Split(" ago on ")[^1]));
+
+    /// <summary>When a repository made its metadata. "updateinfo --verbose" prints that, but repoquery not.</summary>
+    public static DateOnly? ParseMade(string output, string? repository) => output.Split('\n')
+        .Select(line => line.Split(": using metadata from "))
+        .Where(words => words.Length == 2 && words[0] == repository).Max(words => ParseTime(words[1]));
 
     /// <summary>
     /// Reads the lines of "updateinfo list --all --verbose" about that package. They look like this: "i RHSA-2024:0461

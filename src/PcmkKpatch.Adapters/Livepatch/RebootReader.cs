@@ -18,7 +18,15 @@ internal static class RebootReader
             isNeeded ? FactReader.Try(read) : Fact.Unknown<T>(NotRead);
         var release = running.Release;
         var newer = FactReader.Try(() => KernelUpdateChecks.FindNewer(release, InstalledKernels.Read()));
-        var advisories = ReadIf(offers.OrNull()?.Date is not null, () => DnfCache.ReadAdvisories(release));
+        var advisories = ReadIf(offers.OrNull()?.Date is not null, () =>
+        {
+            var metadata = offers.OrNull()!;
+            var (all, made) = DnfCache.ReadAdvisories(release, metadata.Repository);
+            // A frozen copy of a repository stays old, however often dnf asks it.
+            if (made < metadata.Date)
+                offers = Fact.Known<KernelOffers?>(metadata with { Date = made });
+            return all;
+        });
         var named = (advisories.OrNull() ?? []).Select(advisory => advisory.Kernel).ToList();
         var installed = newer.OrNull();
         var hasFixes = installed is not null || KernelUpdateChecks.FindNewer(release, named) is not null;

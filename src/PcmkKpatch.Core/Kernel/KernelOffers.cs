@@ -21,7 +21,7 @@ public sealed record PatchPackage(string Kernel, string Name, string? Module, Da
 /// <param name="Kernels">Every version that the repositories still have.</param>
 /// <param name="Patches">Every version, for any kernel.</param>
 /// <param name="Date">
-/// When the repository made the metadata, or when dnf last asked for newer one, whichever is earlier. Null if no
+/// When dnf last asked for newer metadata, or when the repository made it, if that is known and earlier. Null if no
 /// repository is enabled.
 /// </param>
 public sealed record KernelOffers(
@@ -29,6 +29,9 @@ public sealed record KernelOffers(
 {
     /// <summary>Metadata that is older than this proves nothing about today.</summary>
     public const int LastsDays = 30;
+
+    /// <summary>The repository of the newest kernel. Null if there is none.</summary>
+    public string? Repository { get; init; }
 
     public bool IsCurrent(DateOnly today) => Date?.AddDays(LastsDays) >= today;
 }

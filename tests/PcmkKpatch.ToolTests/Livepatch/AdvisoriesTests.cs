@@ -85,6 +85,25 @@ internal sealed class AdvisoriesTests
     });
 
     [Test]
+    public void a_frozen_repository_is_no_evidence_although_dnf_has_just_asked_it() => Run(node =>
+    {
+        Publish(node, Update("TEST-1", "Low", "CVE-2024-1086"));
+        var file = $"{node.Repository}/repodata/repomd.xml";
+        var index = XDocument.Load(file);
+        var made = DateTimeOffset.UtcNow.AddDays(-40);
+        foreach (var time in index.Descendants().Where(element => element.Name.LocalName == "timestamp").ToList())
+            time.SetValue(made.ToUnixTimeSeconds());
+        index.Save(file);
+        Assert.That(Shell.Run("dnf", ["clean", "all"]).ExitCode, Is.Zero);
+        DnfCache.Fill();
+
+        var need = Check();
+
+        Assert.That(need.Answer, Is.EqualTo(RebootAnswer.Unknown));
+        Assert.That(need.SourceDate, Is.EqualTo(DateOnly.FromDateTime(made.LocalDateTime)));
+    });
+
+    [Test]
     public void a_kernel_of_the_next_minor_release_ends_the_patches() => Run(node =>
     {
         const string NextMinor = "5.14.0-427.13.1.el9_4.x86_64";
