@@ -1,6 +1,7 @@
 """docs/getting-started.md on new clusters, with default parameters: every command is run as written, in the same order."""
 
 import os
+import re
 import time
 
 import pytest
@@ -47,7 +48,10 @@ def walk(rollout: Rollout) -> None:
     lab, page = rollout.lab, Reader(rollout)
     before = rollout.active()
     page.type("pcs resource create kpatch ocf:pcmk:kpatch clone")
-    assert page.type("pcmk-kpatch check") == "Check    ready\n"
+    checked = page.type("pcmk-kpatch check")
+    # The nodes have the kernel and the clock of their host.
+    found = set(re.findall(r"\(([a-z-]+\.[a-z-]+)\)", checked)) - {"kernel.support-unknown", "clock.unsynchronized"}
+    assert checked.startswith("Check    ready") and found == set(), checked
     assert "no patch was loaded" in page.type("pcmk-kpatch rehearse --yes", timeout=900)
     assert rollout.in_standby() == [] and len(rollout.active()) == len(before) + 1
 
