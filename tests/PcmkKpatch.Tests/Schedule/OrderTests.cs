@@ -16,7 +16,7 @@ public sealed class OrderTests
     [TestCase("", "node1 node3", null)]
     [TestCase("node1", "", null)]
     [TestCase("NODE2 node1", "node1 node2", "node2")]
-    [TestCase("node2", "node1.example.org node2.example.org", "node2.example.org")]
+    [TestCase("node2", "node1.site node2.site", "node2.site")]
     public void the_first_named_node_that_is_due_is_next(string text, string due, string? next) =>
         Assert.That(Of(text).First(Names(due)), Is.EqualTo(next));
 
