@@ -2,7 +2,7 @@ namespace PcmkKpatch.Core.Checks;
 
 /// <summary>
 /// Until when the vendors support kernels and patches. Your dates override the estimate of
-/// <see cref="PatchStream"/>.
+/// <see cref="PatchSupply"/>.
 /// </summary>
 public sealed class EndOfLife
 {

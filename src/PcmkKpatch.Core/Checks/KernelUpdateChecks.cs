@@ -20,7 +20,7 @@ public sealed record KernelsView
     public required Fact<IReadOnlyList<OfferedPatch>?> Offered { get; init; }
 
     /// <summary>What dnf's metadata says about the future of these patches. Null if it cannot be read.</summary>
-    public PatchStream? Stream { get; init; }
+    public PatchSupply? Supply { get; init; }
 
     /// <summary>You install the patches of this node, and there is none for the running kernel.</summary>
     public required bool IsPatchMissing { get; init; }
@@ -80,19 +80,19 @@ public static class KernelUpdateChecks
             yield return Catalogue.KernelTainted.With(signs, Reboot);
     }
 
-    private static IEnumerable<Issue> CheckOffers(string release, KernelsView view)
+    private static List<Issue> CheckOffers(string release, KernelsView view)
     {
-        Issue WithKernel(Issue issue) => Catalogue.WithKernelToInstall(issue, view.Stream?.FindKernelToInstall());
+        Issue WithKernel(Issue issue) => Catalogue.WithKernelToInstall(issue, view.Supply?.FindKernelToInstall());
         if (!view.Offered.IsKnown(out var offers, out var unknown))
             return [Catalogue.KernelPatchesUnknown.With(release, unknown)];
         if (offers is null)
             return [Catalogue.KernelNoDnf.With(release)];
         if (offers.Count == 0)
             return [WithKernel(Catalogue.KernelNoPatches.With(release))];
-        List<Issue> issues = view.Stream switch
+        List<Issue> issues = view.Supply switch
         {
             { WhyEnded: { } why } => [WithKernel(Catalogue.KernelPatchesEnded.With(release, why))],
-            { IsEnding: true } => [WithKernel(Catalogue.KernelPatchesEnding.With(release, $"{view.Stream.End:O}"))],
+            { IsEnding: true } => [WithKernel(Catalogue.KernelPatchesEnding.With(release, $"{view.Supply.End:O}"))],
             _ => [],
         };
         if (offers.All(offer => offer.IsEmpty))

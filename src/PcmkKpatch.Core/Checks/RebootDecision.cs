@@ -46,7 +46,7 @@ internal sealed class RebootDecision
     private readonly DateOnly _today;
     private readonly string? _installed;
     private readonly DateOnly? _yourEnd;
-    private readonly PatchStream? _stream;
+    private readonly PatchSupply? _supply;
     private readonly CveEvidence _evidence;
 
     public RebootDecision(RebootView view, DateOnly today)
@@ -54,7 +54,7 @@ internal sealed class RebootDecision
         (_view, _today, _installed) = (view, today, view.Newer.OrNull());
         _yourEnd = view.EndOfLife.OrNull()?.OfKernel(Release);
         if (view.Offers.OrNull() is { } offers)
-            _stream = new PatchStream(Release, offers, today, isEndKnown: _yourEnd is not null);
+            _supply = new PatchSupply(Release, offers, today, isEndKnown: _yourEnd is not null);
         _evidence = CveEvidence.Of(view, _installed, today);
     }
 
@@ -81,7 +81,7 @@ internal sealed class RebootDecision
         var hasOwnPatches = _view.IsPatchDue || _view.Running.Patches.Any(patch => patch.InForce);
         var isProven = _view.Offers.OrNull() is { } offers && offers.IsCurrent(_today)
             && offers.Kernels.Count + offers.Patches.Count > 0;
-        return isProven && !hasOwnPatches && !_stream!.HasPackages
+        return isProven && !hasOwnPatches && !_supply!.HasPackages
             ? $"there are no live patches for {Release}, and {_installed} is installed (source: {OfDnf})"
             : null;
     }
@@ -89,15 +89,15 @@ internal sealed class RebootDecision
     private RebootNeed AddEnd(RebootNeed need)
     {
         // An older kernel with live patches is no answer to an open CVE.
-        var other = _stream?.FindKernelToInstall();
+        var other = _supply?.FindKernelToInstall();
         var isNewer = other is not null && KernelRelease.IsNewer(other, than: Release);
-        need = need with { End = _yourEnd ?? _stream?.End, KernelToInstall = isNewer ? other : null };
+        need = need with { End = _yourEnd ?? _supply?.End, KernelToInstall = isNewer ? other : null };
         var isOver = _yourEnd < _today;
-        if (!isOver && _stream?.WhyEnded is null)
+        if (!isOver && _supply?.WhyEnded is null)
             return need;
         var why = isOver
             ? $"the support of {Release} ended on {_yourEnd:yyyy-MM-dd} (source: {EndOfLife.File})"
-            : $"live patches for {Release} have probably ended: {_stream!.WhyEnded} (source: {OfDnf})";
+            : $"live patches for {Release} have probably ended: {_supply!.WhyEnded} (source: {OfDnf})";
         if (need.KernelToInstall is { } kernel)
             why += Catalogue.NameNewestKernel(kernel);
         var isInstalled = _installed is not null && !KernelRelease.IsNewer(need.KernelToInstall ?? "", _installed);
@@ -157,7 +157,7 @@ internal sealed class RebootDecision
     {
         if (FindPatchThatMayFix(severe[0].Why) is { } waiting)
             return waiting;
-        var getsPatches = _stream is { HasPackages: true, WhyEnded: null };
+        var getsPatches = _supply is { HasPackages: true, WhyEnded: null };
         var overdue = severe.Where(cve => cve.IsYourRating || !getsPatches || LastDayFor(cve) < _today).ToList();
         if (overdue.Count == 0)
         {
@@ -181,7 +181,7 @@ internal sealed class RebootDecision
     {
         if (_view.IsPatchDue)
             return Unknown($"{why}, but a live patch is due that may fix it", RebootAdvice.None);
-        if (_stream?.FindNewerPatch(_view.Running) is { } package)
+        if (_supply?.FindNewerPatch(_view.Running) is { } package)
             return Unknown($"{why}, but {package} is available and may fix it", RebootAdvice.InstallPatch);
         return _view.OfPatches.Unknown is { } unknown
             ? Unknown($"{why}, but the live patch in force may fix it: {unknown}", RebootAdvice.AskVendor)

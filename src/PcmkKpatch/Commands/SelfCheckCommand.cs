@@ -29,7 +29,7 @@ internal static class SelfCheck
             Next = ReadNextKernel(ports),
             Installed = FactReader.Try(InstalledKernels.Read),
             Offered = FactReader.Try(() => ReadOffers(running, policy)),
-            Stream = running.OrNull() is { } known ? ReadStream(known.Release) : null,
+            Supply = running.OrNull() is { } known ? ReadSupply(known.Release) : null,
             IsPatchMissing = IsPatchMissing(ports, policy, running.OrNull()),
         };
         var triggers = FactReader.Try(RpmTriggers.Read);
@@ -134,11 +134,11 @@ internal static class SelfCheck
         return [.. packages.Select(package => new OfferedPatch(package.Name, IsEmpty: package.Module is null))];
     }
 
-    private static PatchStream? ReadStream(string release)
+    private static PatchSupply? ReadSupply(string release)
     {
         var isEndKnown = SupportFile.ReadEndOfLife().OrNull()?.OfKernel(release) is not null;
         return ReadMetadata(release).OrNull() is { } offers
-            ? new PatchStream(release, offers, DateOnly.FromDateTime(DateTime.UtcNow), isEndKnown)
+            ? new PatchSupply(release, offers, DateOnly.FromDateTime(DateTime.UtcNow), isEndKnown)
             : null;
     }
 

@@ -4,7 +4,7 @@ using static PcmkKpatch.Tests.Checks.Vendor;
 namespace PcmkKpatch.Tests.Checks;
 
 /// <summary>Have the live patches for a kernel ended?</summary>
-public sealed class PatchStreamTests
+public sealed class PatchSupplyTests
 {
     private static readonly KernelOffers s_nextMinor =
         Offers.And(Build(OfNextMinor, 20)).And(Patch(OfNextMinor, 0, 20));
@@ -12,7 +12,7 @@ public sealed class PatchStreamTests
     [Test]
     public void patches_last_for_a_year_from_the_first_package()
     {
-        Assert.That((Stream(Offers).End, Stream(Offers).WhyEnded), Is.EqualTo((Ago(200).AddYears(1), (string?)null)));
+        Assert.That((Supply(Offers).End, Supply(Offers).WhyEnded), Is.EqualTo((Ago(200).AddYears(1), (string?)null)));
         Assert.That(Check(Offers), Is.Empty);
         Check(Aged(first: 340, last: 80)).Expect("note kernel.patches-ending");
         Check(Aged(first: 400, last: 91)).Expect("warning kernel.patches-ended");
@@ -23,7 +23,7 @@ public sealed class PatchStreamTests
 
     [Test]
     public void old_metadata_cannot_show_that_no_patch_has_come() =>
-        Assert.That(Stream(Aged(first: 400, last: 200) with { Date = Ago(190) }).WhyEnded, Is.Null);
+        Assert.That(Supply(Aged(first: 400, last: 200) with { Date = Ago(190) }).WhyEnded, Is.Null);
 
     [Test]
     public void the_next_minor_release_ends_them_and_its_kernel_is_named()
@@ -95,7 +95,7 @@ public sealed class PatchStreamTests
     private static KernelOffers Aged(int first, int last) =>
         Offers with { Patches = [Patch(Running, 0, first), Patch(Running, 2, last)] };
 
-    private static PatchStream Stream(KernelOffers offers) => new(Running, offers, Today);
+    private static PatchSupply Supply(KernelOffers offers) => new(Running, offers, Today);
 
     private static List<Issue> Check(KernelOffers offers)
     {
@@ -107,7 +107,7 @@ public sealed class PatchStreamTests
             Installed = Fact.Known<IReadOnlyList<string>>([Running]),
             Offered = Fact.Known<IReadOnlyList<OfferedPatch>?>(
                 [.. own.Select(patch => new OfferedPatch(patch.Name, IsEmpty: patch.Module is null))]),
-            Stream = Stream(offers),
+            Supply = Supply(offers),
             IsPatchMissing = false,
         };
         return [.. KernelUpdateChecks.Check(view, GateLevels.Default)];

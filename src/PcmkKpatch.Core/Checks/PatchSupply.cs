@@ -4,7 +4,7 @@ namespace PcmkKpatch.Core.Checks;
 /// Does the vendor still make live patches for a kernel? No date is published for programs, and old packages stay in
 /// the repositories. So this is inferred from dnf's metadata and the rules in access.redhat.com/articles/7057149.
 /// </summary>
-public sealed class PatchStream
+public sealed class PatchSupply
 {
     // Red Hat serves some kernels for longer than its rule says. So a recent patch outweighs every other sign.
     private const int QuietDays = 90;
@@ -18,7 +18,7 @@ public sealed class PatchStream
     /// <param name="offers">dnf's metadata.</param>
     /// <param name="today">The date.</param>
     /// <param name="isEndKnown">You have written down a date, so nothing is estimated.</param>
-    public PatchStream(string release, KernelOffers offers, DateOnly today, bool isEndKnown = false)
+    public PatchSupply(string release, KernelOffers offers, DateOnly today, bool isEndKnown = false)
     {
         (_release, _offers, _today) = (release, offers, today);
         _own = [.. offers.Patches.Where(patch => patch.Kernel == release)];
@@ -47,7 +47,7 @@ public sealed class PatchStream
         if (KernelUpdateChecks.FindNewer(_release, others) is { } newer)
             return newer;
         var older = others.FindAll(other => KernelRelease.IsNewer(_release, than: other)
-            && new PatchStream(other, _offers, _today).WhyEnded is null);
+            && new PatchSupply(other, _offers, _today).WhyEnded is null);
         return HasPackages || older.Count == 0 ? null : KernelUpdateChecks.FindNewer(older[0], older) ?? older[0];
     }
 
