@@ -1,6 +1,5 @@
 using NUnit.Framework;
 using PcmkKpatch.Tests.Simulation;
-using PcmkKpatch.Tests.Suites;
 
 namespace PcmkKpatch.Tests.Checks;
 
@@ -311,19 +310,6 @@ public sealed class PreflightTests
 
         preflight.Find(Scope.Node, Stage.Acquire).Expect(id);
         preflight.Find(Scope.Node, Stage.Gate).Expect(id);
-    }
-
-    [TestCase(Phase.Acquire, "drain.standby-off")]
-    [TestCase(Phase.Drain, null)]
-    public void a_node_publishes_what_only_it_can_find_but_not_during_its_run(Phase phase, string? id)
-    {
-        var story = new Story();
-        story.World.Cluster.SetTransient(story.A, "off", Writer.Administrator);
-        story.UntilReported(story.A, "drain.standby-off");
-        var ports = new SimPorts(story.World, story.A) { IsReliable = true }.All;
-        ports.Journal.Write(Views.Run with { Phase = phase });
-
-        new Preflight(ports, Timing.Policy, story.A.Name, s_now).FindToPublish().Expect(id);
     }
 
     private static List<Issue> Check(

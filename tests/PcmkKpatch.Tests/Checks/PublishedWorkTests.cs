@@ -1,4 +1,6 @@
 using NUnit.Framework;
+using PcmkKpatch.Tests.Simulation;
+using PcmkKpatch.Tests.Suites;
 
 namespace PcmkKpatch.Tests.Checks;
 
@@ -41,6 +43,19 @@ public sealed class PublishedWorkTests
     public void what_to_do_comes_from_the_catalogue(string state, string remedy) => Assert.That(
         PublishedWork.WithRemedy(Catalogue.PlanActionRequired.With("b", "…"), Node(state)).Remedy,
         Does.StartWith(remedy));
+
+    [TestCase(Phase.Acquire, "drain.standby-off")]
+    [TestCase(Phase.Drain, null)]
+    public void a_node_publishes_what_only_it_can_find_but_not_during_its_run(Phase phase, string? id)
+    {
+        var story = new Story();
+        story.World.Cluster.SetTransient(story.A, "off", Writer.Administrator);
+        story.UntilReported(story.A, "drain.standby-off");
+        var ports = new SimPorts(story.World, story.A) { IsReliable = true }.All;
+        ports.Journal.Write(Views.Run with { Phase = phase });
+
+        new Preflight(ports, Timing.Policy, story.A.Name, Now: default).FindToPublish().Expect(id);
+    }
 
     private static NodeView Node(string state, string patch = "none") => Views.Node("b").Publishing(
         (AttributeNames.State, state), (AttributeNames.Kernel, Views.Module.Release), (AttributeNames.Patch, patch));
