@@ -29,7 +29,9 @@ internal sealed class SimulationBudget(int count, TimeSpan time)
         var ofOne = done.DefaultIfEmpty().Min().Ticks;
         var allowed = ofOne * Simulations * Math.Max(members, Members) / Members;
         var time = Math.Clamp(allowed, s_leastTime.Ticks, s_mostTime.Ticks) - (Reserve * ofOne);
-        var count = allowed > s_mostTime.Ticks ? 0 : Simulations - done.Count;
+        // A small cluster gets the same answer however busy this node is.
+        var isSmall = allowed <= s_mostTime.Ticks && done.Count <= Simulations - Reserve;
+        var count = isSmall ? Simulations - done.Count : 0;
         return new(count, TimeSpan.FromTicks(time - (done.Sum(one => one.Ticks) / atOnce)));
     }
 
