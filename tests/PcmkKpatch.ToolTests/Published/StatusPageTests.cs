@@ -21,7 +21,7 @@ public sealed class StatusPageTests
     {
         ["healthy"] = () => Of(Token.Free, Nodes(3, _ => (New, "idle")), Ended("node2", Verdict.Patched)),
         ["rollout"] = () => Rollout(3, i => $"node{i}"),
-        ["long-names"] = () => Rollout(3, i => $"hana-production-database-{i}.frankfurt.example.com"),
+        ["long-names"] = () => Rollout(3, i => $"hana-production-database-{i}.frankfurt-two.example"),
         ["sixteen-nodes"] = () => Rollout(16, i => $"node{i}"),
         ["parked"] = () => Parked(Warning),
         ["parked-unsafe-reboot"] = () => Parked(
