@@ -83,7 +83,8 @@ internal sealed class WrittenFormatTests
         ["kpatch-since-1"] = () => [s_seen.Text],
         ["kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
         ["kpatch-reboot-2"] = () =>
-            [.. Words<RebootAnswer>(), .. Words<RebootAdvice>(), s_reboot.TextOf(Views.Kernel with { Release = "6.1" })],
+            [.. Words<RebootAnswer>(), .. Words<RebootAdvice>(),
+                s_reboot.TextOf(Views.Kernel with { Release = "6.1" })],
         ["kpatch-packages-1"] = WritePackages,
         ["kpatch-findings-1"] = WriteFindings,
         ["kpatch-trial-1"] = () =>
