@@ -33,7 +33,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default=""/>
     </parameter>
     <parameter name="soak" unique="0" required="0">
-      <longdesc lang="en">How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a warning or an oops, a systemd unit fails, corosync is not scheduled in time, or health_check fails; see rollback. Once in a rollout, the second node also waits that long while the first one carries services with the patch. 0: check once. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a warning or an oops, a systemd unit fails, corosync is not scheduled in time, or health_check fails; see rollback. Once in a rollout, the second node also waits that long while the first one carries services with the patch. 0: check once. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">how long a patched node is checked before it returns to service</shortdesc>
       <content type="string" default="60s"/>
     </parameter>
@@ -48,7 +48,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="none"/>
     </parameter>
     <parameter name="allow_stranded" unique="0" required="0">
-      <longdesc lang="en">The ids of the resources that may stay stopped while their node is in standby, separated by commas, for example &quot;report,mail&quot;; &quot;*&quot; stands for all. If crm_simulate predicts that another resource cannot run on any other node, the node is not drained. Empty: none.</longdesc>
+      <longdesc lang="en">The ids of the resources, groups or clones that may stay stopped while their node is in standby, separated by commas, for example &quot;report,mail&quot;; &quot;*&quot; stands for all. If crm_simulate predicts that another resource cannot run on any other node, the node is not drained. Empty: none.</longdesc>
       <shortdesc lang="en">resources that may stay stopped while their node is in standby</shortdesc>
       <content type="string" default=""/>
     </parameter>
@@ -78,7 +78,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default=""/>
     </parameter>
     <parameter name="pause" unique="0" required="0">
-      <longdesc lang="en">How long a patched node is checked after its resources are active again. Only then can the next node start, and only then is the patch set up to load at boot. The checks are those of soak; if one fails, the rollout halts. The pause may continue after the end of the window. 0: no pause. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long a patched node is checked after its resources are active again. Only then can the next node start, and only then is the patch set up to load at boot. The checks are those of soak; if one fails, the rollout halts. The pause may continue after the end of the window. 0: no pause. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">how long a patched node is checked with its resources before the next node starts</shortdesc>
       <content type="string" default="0"/>
     </parameter>
@@ -98,7 +98,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="auto"/>
     </parameter>
     <parameter name="gates" unique="0" required="0">
-      <longdesc lang="en">How single checks (gates) react, for example &quot;fencing.disabled=warn, drain.failcount=refuse&quot;. refuse: no run starts. warn: the problem is reported and the run starts. off: the problem is ignored. You can set dlm.drain, drain.blocked, drain.failcount, drain.interleave, drain.leftover-constraint, drain.orphaned, drain.unmanaged, fencing.device-failed, fencing.disabled, fencing.last-failed, fencing.no-device, fencing.recent, fencing.unknown, fleet.kernel-drift, fleet.oldest-alone, fleet.package-drift, fleet.patch-drift, fleet.version-drift, hana.no-register, hana.scale-out, hana.takeover, kernel.next-without-patches, kernel.patch-unsupported, kernel.support-unknown, kernel.unsupported, reboot.again, reboot.kernel-incomplete, reboot.no-rollback, reboot.other-kernel, reboot.qdevice-disabled, reboot.shutdown-lock, reboot.unknown, reboot.wait-for-all, reboot.without-patch, survivable.capacity, survivable.quorum, survivable.stranded, survivable.unknown. All other gates always refuse. With drain=standby, drain.blocked, drain.orphaned and drain.unmanaged always refuse too, because such a node never becomes empty. Before a planned reboot, fleet.oldest-alone, survivable.quorum and survivable.unknown always refuse too.</longdesc>
+      <longdesc lang="en">How single checks (gates) react, for example &quot;fencing.disabled=warn, drain.failcount=refuse&quot;. refuse: no run starts. warn: the problem is reported and the run starts. off: the problem is ignored. You can set dlm.drain, drain.blocked, drain.failcount, drain.interleave, drain.leftover-constraint, drain.orphaned, drain.unmanaged, fencing.device-failed, fencing.disabled, fencing.last-failed, fencing.no-device, fencing.recent, fencing.unknown, fleet.kernel-drift, fleet.oldest-alone, fleet.package-drift, fleet.patch-drift, fleet.version-drift, hana.no-register, hana.scale-out, hana.takeover, kernel.next-without-patches, kernel.patch-unsupported, kernel.support-unknown, kernel.unsupported, reboot.again, reboot.kernel-incomplete, reboot.modules-missing, reboot.modules-unknown, reboot.no-rollback, reboot.other-kernel, reboot.qdevice-disabled, reboot.shutdown-lock, reboot.unknown, reboot.wait-for-all, reboot.without-patch, survivable.capacity, survivable.quorum, survivable.stranded, survivable.unknown. All other gates always refuse. With drain=standby, drain.blocked, drain.orphaned and drain.unmanaged always refuse too, because such a node never becomes empty. Before a planned reboot, fleet.oldest-alone, survivable.quorum and survivable.unknown always refuse too.</longdesc>
       <shortdesc lang="en">how single checks (gates) react: refuse, warn or off</shortdesc>
       <content type="string" default=""/>
     </parameter>
@@ -108,27 +108,27 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default=""/>
     </parameter>
     <parameter name="drain_timeout" unique="0" required="0">
-      <longdesc lang="en">How long it may take until no resource is active on the node, not counting live migrations. If it takes longer, the node returns to service without the patch and tries again after retry_delay. After three such runs in a row, the rollout halts. If the live migrations of a node take longer than half an hour, set this to at least that time. Otherwise the other nodes report that the run takes too long. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long it may take until no resource is active on the node, not counting live migrations. If it takes longer, the node returns to service without the patch and tries again after retry_delay. After three such runs in a row, the rollout halts. If the live migrations of a node take longer than half an hour, set this to at least that time. Otherwise the other nodes report that the run takes too long. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">time limit for draining a node</shortdesc>
       <content type="string" default="10min"/>
     </parameter>
     <parameter name="transition_timeout" unique="0" required="0">
-      <longdesc lang="en">How long the kernel may take to switch all tasks to the patched code. If it takes longer, the patch is removed again and the rollout halts. The kpatch command has its own limit of about 75 seconds; see loader. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long the kernel may take to switch all tasks to the patched code. If it takes longer, the patch is removed again and the rollout halts. The kpatch command has its own limit of about 75 seconds; see loader. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">time limit for the kernel&apos;s patch transition</shortdesc>
       <content type="string" default="60s"/>
     </parameter>
     <parameter name="confirm_timeout" unique="0" required="0">
-      <longdesc lang="en">How long it may take, after the node left standby, until all resources that were active before are active again. This includes shared storage (GFS2, OCFS2, shared LVM). If it takes longer, the rollout halts. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long it may take, after the node left standby, until all resources that were active before are active again. This includes shared storage (GFS2, OCFS2, shared LVM). If it takes longer, the rollout halts. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">time limit until all resources are active again</shortdesc>
       <content type="string" default="10min"/>
     </parameter>
     <parameter name="probation" unique="0" required="0">
-      <longdesc lang="en">How long a patch stays on probation after a successful run. If the node crashes in that time, the patch is quarantined: no node loads it again, also not at boot, until you run &quot;pcmk-kpatch quarantine --clear&quot;. A normal shutdown or reboot ends the probation. On the first node, it lasts at least until the patch was tried under load. 0: only a crash during the run counts. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long a patch stays on probation after a successful run. If the node crashes in that time, the patch is quarantined: no node loads it again, also not at boot, until you run &quot;pcmk-kpatch quarantine --clear&quot;. A normal shutdown or reboot ends the probation. On the first node, it lasts at least until the patch was tried under load. 0: only a crash during the run counts. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">how long after a run a crash is blamed on the patch</shortdesc>
       <content type="string" default="10min"/>
     </parameter>
     <parameter name="retry_delay" unique="0" required="0">
-      <longdesc lang="en">How long a node waits before it tries again after a run that left the kernel unchanged: a check refused the run, or the drain took too long. The delay doubles with each attempt, up to 24 hours. If a check refused the run, it only grows to four times this value, or to 5 minutes if that is longer. After a success, and when the patch or a parameter changes, it is this value again. Write a time such as 90s, 10min or 2h.</longdesc>
+      <longdesc lang="en">How long a node waits before it tries again after a run that left the kernel unchanged: a check refused the run, or the drain took too long. The delay doubles with each attempt, up to 24 hours. If a check refused the run, it only grows to four times this value, or to 5 minutes if that is longer. After a success, and when the patch or a parameter changes, it is this value again. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">delay before a node tries again</shortdesc>
       <content type="string" default="15min"/>
     </parameter>

@@ -194,6 +194,15 @@ fi
 %{_unitdir}/pcmk-kpatch-wake.service
 %dir %{_unitdir}/kpatch.service.d
 %{_unitdir}/kpatch.service.d/pcmk-kpatch.conf
+%{_unitdir}/pcmk-kpatch-update.service
+%dir %{_unitdir}/corosync.service.d
+%{_unitdir}/corosync.service.d/pcmk-kpatch.conf
+%dir %{_unitdir}/corosync-qdevice.service.d
+%{_unitdir}/corosync-qdevice.service.d/pcmk-kpatch.conf
+%dir %{_unitdir}/pacemaker.service.d
+%{_unitdir}/pacemaker.service.d/pcmk-kpatch.conf
+%dir %{_unitdir}/sbd.service.d
+%{_unitdir}/sbd.service.d/pcmk-kpatch.conf
 %{_presetdir}/85-pcmk-kpatch.preset
 %{_tmpfilesdir}/pcmk-kpatch.conf
 %{_journalcatalogdir}/pcmk-kpatch.catalog
@@ -225,6 +234,7 @@ fi
 - A patch is tried under load before a second node gets it. After a failed run,
   a node boots with the patch that it had before.
 - A live patch that dnf or rpm installs is left to a rollout.
+- "pcmk-kpatch update" updates the packages of all nodes, with one drain each.
 - An upgrade keeps what both earlier releases have stored. See upgrade.md.
 
 * Sun Nov 22 2026 The pcmk-kpatch authors - 0.1.0-1

@@ -68,7 +68,10 @@ internal sealed class Services
         Rehearsals: new CibRehearsals(),
         Lockspaces: new Lockspaces(),
         Trials: new Trials(),
-        Copies: new PatchCopies());
+        Copies: new PatchCopies(),
+        Updates: new CibUpdates(),
+        Updater: new Updater(),
+        Software: new ClusterSoftware());
 
     private static TimeSpan Uptime() => ThisHost.Now().Uptime;
 }

@@ -245,6 +245,7 @@ internal sealed class JournalFile(string folder) : IJournal
 [JsonSerializable(typeof(PackageAnswer))]
 [JsonSerializable(typeof(TrialNotes))]
 [JsonSerializable(typeof(Fallback))]
+[JsonSerializable(typeof(PreparedUpdate))]
 internal sealed partial class Records : JsonSerializerContext
 {
     // An unknown member from a newer version may decide how a run continues, or whether a patch may be loaded. So it is

@@ -42,6 +42,21 @@ internal static class Paths
     /// <summary>You asked to abort the run.</summary>
     public const string Abort = State + "/abort";
 
+    /// <summary>The packages of the last updates, and what dnf has printed. Each file begins with an id.</summary>
+    public const string Updates = State + "/updates";
+
+    /// <summary>While this file exists, systemd does not start the cluster on this node.</summary>
+    public const string Updating = State + "/updating";
+
+    /// <summary>You asked to install the packages of a failed update once more.</summary>
+    public const string Repair = State + "/repair";
+
+    /// <summary>The commands that pcmk-kpatch-update.service runs.</summary>
+    public const string Transaction = State + "/transaction.sh";
+
+    /// <summary>The packages of a requested update.</summary>
+    public const string Downloads = "/var/cache/pcmk-kpatch-update";
+
     /// <summary>The parameters of the agent. The file exists while the agent is started on this node.</summary>
     public const string Parameters = Runtime + "/parameters";
 

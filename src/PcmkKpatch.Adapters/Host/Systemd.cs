@@ -171,6 +171,13 @@ internal static class SystemdRun
         "cleanup",
     ]);
 
+    /// <summary>Starts the download of an update. Its unit is active when this returns.</summary>
+    public static void StartPreparation(string unit) => Tool.Run("systemd-run",
+    [
+        "--quiet", "--collect", $"--unit={unit}", "--description=Download of the requested update",
+        Path.Combine(AppContext.BaseDirectory, "pcmk-kpatch"), "prepare-update",
+    ], s_deadline);
+
     private static void Start(IReadOnlyList<string> unit, TimeSpan? deadline = null)
     {
         string[] arguments = ["--quiet", "--no-block", "--collect", .. unit];

@@ -90,6 +90,9 @@ internal static class CibAdmin
     /// <summary>Reads the text of the requested rehearsal. Null if none is requested.</summary>
     public static string? QueryRehearsal() => QueryValue(RehearsalPath);
 
+    /// <summary>Reads a value in our property set. Null if there is none.</summary>
+    public static string? QueryOwn(string id) => QueryValue($"{SetPath}]/nvpair[@id='{id}'");
+
     private static string? QueryValue(string path) =>
         QueryPath(path + "]") is [.., var found] ? found.Required(Name, "value") : null;
 
@@ -150,6 +153,9 @@ internal static class CibAdmin
     {
         /// <inheritdoc cref="HoldsView.Unreadable"/>
         public IReadOnlyList<string> Unreadable { get; init; } = [];
+
+        /// <summary>The requested update, or null.</summary>
+        public UpdateRequest? Update { get; init; }
     }
 
     /// <summary>Reads everything that pcmk-kpatch stores in the CIB, with one process.</summary>
@@ -175,6 +181,7 @@ internal static class CibAdmin
             [.. FindAll(QuarantinePrefix).Select(Quarantine.Parse).OfType<Quarantine>()])
         {
             Unreadable = [.. values.Where(IsUnreadable).Select(value => value.Id)],
+            Update = Find(CibUpdates.Id) is { } update ? UpdateRequest.Parse(update) : null,
         };
     }
 
@@ -289,6 +296,20 @@ internal static class CibAdmin
         return Add() || CreateSet() || Add();
     }
 
+    /// <summary>Changes a value if it is still the old one. Null stands for none. Both need no escaping.</summary>
+    /// <returns>False if it had another text and was not changed.</returns>
+    public static bool Swap(string id, string? from, string? to, params CibValue[] others)
+    {
+        if (from is null)
+            return to is null || Create(new CibValue(id, to));
+        var isOld = $"nvpair[@id='{id}' and @value='{from}']";
+        if (to is not null)
+            return TryPut([new(id, to), .. others], NoSuchObject, "--modify", "--xpath", $"{SetPath} and {isOld}]");
+        // cibadmin reports success even if there was nothing to delete.
+        CibWriter.Run(Name, ["--delete", "--xpath", $"{SetPath}]/{isOld}"]);
+        return QueryOwn(id) is null;
+    }
+
     /// <summary>
     /// Changes the token's text if it is still the old one, and puts the history beside it in the same change. Null
     /// stands for no token. Without a token before or afterwards, the history is not written.
@@ -297,21 +318,12 @@ internal static class CibAdmin
     /// <exception cref="ToolFailedException">The token may have been changed or not.</exception>
     public static bool SwapToken(string? from, string? to, CibValue? history = null)
     {
-        if (from is null)
-            return to is null || Create(new CibValue(TokenId, to));
         // Both texts go into XPath and XML unescaped. Token never writes these characters, so this text is not from
         // this program. As XPath it could match any token.
         if ((from + to).IndexOfAny(['\'', '"', '<', '&']) >= 0)
             throw new ToolFailedException(Name, null, $"the token was not written by this program: {from}");
-        if (to is null)
-        {
-            // cibadmin reports success even if there was nothing to delete.
-            CibWriter.Run(Name, ["--delete", "--xpath", $"{TokenPath} and @value='{from}']"]);
-            return QueryToken() is null;
-        }
-
-        CibValue[] values = history is null ? [new(TokenId, to)] : [new(TokenId, to), history];
-        var path = $"{SetPath} and nvpair[@id='{TokenId}' and @value='{from}']]";
-        return TryPut(values, NoSuchObject, "--modify", "--xpath", path);
+        var isSwapped = Swap(TokenId, from, to, history is null ? [] : [history]);
+        // The first release has its token in another set.
+        return isSwapped && (from is null || to is not null || QueryToken() is null);
     }
 }

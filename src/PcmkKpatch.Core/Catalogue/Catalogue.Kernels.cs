@@ -3,6 +3,7 @@ namespace PcmkKpatch.Core;
 public static partial class Catalogue
 {
     private const string SeeKernels = "see /usr/share/pcmk-kpatch/docs/kernels.md";
+    private const string UpdateCommand = "pcmk-kpatch update";
     private const string CheckAgain = "pcmk-kpatch self-check";
 
     private const string FindKernel = "the repositories have no newer kernel with live patches. Enable those of EUS or "
@@ -19,8 +20,8 @@ public static partial class Catalogue
     public static Issue WithKernelToInstall(Issue issue, string? release) => release is null ? issue : issue with
     {
         Why = issue.Why + NameNewestKernel(release),
-        Remedy = $"install it on every node, and reboot them into it; {SeeKernels}",
-        Command = InstallKernel(release),
+        Remedy = $"update all nodes; that chooses this kernel. To install only the kernel: {InstallKernel(release)}",
+        Command = UpdateCommand,
     };
 
     /// <summary>What to do about the answer whether a reboot can wait. Null if there is nothing to do.</summary>
@@ -33,8 +34,9 @@ public static partial class Catalogue
         RebootAdvice.RateCves => $"look up the open CVEs, and write their severities into {CveSeverities.File}. Or "
             + "reboot into the newest kernel",
         RebootAdvice.InstallPatch => $"install the patch: {InstallPatch}",
-        RebootAdvice.InstallKernel when kernel is not null => $"install a newer kernel: {InstallKernel(kernel)}",
-        RebootAdvice.InstallKernel => $"{FindKernel}. For a kernel without them: dnf upgrade kernel",
+        RebootAdvice.InstallKernel when kernel is not null =>
+            $"update all nodes: {UpdateCommand}. To install only the kernel: {InstallKernel(kernel)}",
+        RebootAdvice.InstallKernel => $"{FindKernel}. For a kernel without them: {UpdateCommand}",
         RebootAdvice.Reboot => $"reboot the nodes, one at a time. With reboot=yes, pcmk-kpatch does that; {SeeKernels}",
         _ => null,
     };

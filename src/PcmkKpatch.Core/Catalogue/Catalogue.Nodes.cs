@@ -137,8 +137,8 @@ public static partial class Catalogue
     public static readonly IssueKind KernelNoPatches = new(
         "kernel.no-patches",
         "no package contains live patches for {kernel}",
-        "boot a kernel that has them; " + SeeKernels + ". If dnf's metadata is old: dnf makecache --refresh")
-    { Severity = Severity.Warning };
+        "update all nodes; that refreshes dnf's metadata, and chooses the newest kernel with live patches")
+    { Command = UpdateCommand, Severity = Severity.Warning };
 
     public static readonly IssueKind KernelOnlyEmptyPatch = new(
         "kernel.only-empty-patch",

@@ -79,9 +79,12 @@ public static class TokenChecks
     }
 
     /// <summary>Why a token is still held, and what to do.</summary>
-    public static Issue DescribeOverdue(Token token) => token.IsReboot
-        ? Catalogue.TokenReboot.With(token.Node, token.Since)
-        : Catalogue.TokenOverdue.With(token.Node, token.Since);
+    public static Issue DescribeOverdue(Token token) => token.Use switch
+    {
+        TokenUse.Reboot => Catalogue.TokenReboot.With(token.Node, token.Since),
+        TokenUse.Update => Catalogue.TokenUpdate.With(token.Node, token.Since),
+        _ => Catalogue.TokenOverdue.With(token.Node, token.Since),
+    };
 }
 
 /// <summary>

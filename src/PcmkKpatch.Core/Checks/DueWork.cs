@@ -7,7 +7,7 @@ public sealed record DueTask
 
     public KernelChange? NewKernel { get; init; }
 
-    /// <summary>Why the patch that the parameter names cannot be used. No run chooses such a task.</summary>
+    /// <summary>Why the patch or the update cannot be used. No run chooses such a task.</summary>
     public Issue? Unusable { get; init; }
 }
 
@@ -17,9 +17,27 @@ public sealed record DueChoice(DueTask? Chosen, IReadOnlyList<(DueTask Task, Iss
 /// <summary>What is due on a node, and which of it a run does. The run, the agent and the commands ask this.</summary>
 public static class DueWork
 {
-    /// <summary>Reads what is due on this node.</summary>
-    public static IReadOnlyList<DueTask> Read(Policy policy, KernelView kernel, NodePorts ports) =>
-        Find(ReadReboot(policy, kernel, ports), ports.Kernel.Choose(policy.Patch, kernel.Release), kernel);
+    /// <summary>Reads what is due on this node. An update comes first, because its run includes the rest.</summary>
+    public static IReadOnlyList<DueTask> Read(Policy policy, KernelView kernel, NodePorts ports)
+    {
+        var patch = ports.Kernel.Choose(policy.Patch, kernel.Release);
+        return ReadUpdate(kernel, ports) is { } update
+            ? [update, .. Find(update.NewKernel is null ? ReadReboot(policy, kernel, ports) : null, patch, kernel)]
+            : Find(ReadReboot(policy, kernel, ports), patch, kernel);
+    }
+
+    private static DueTask? ReadUpdate(KernelView kernel, NodePorts ports)
+    {
+        if (ports.Updates.Read() is not { } request || !request.IsOpenOn(ports.Host.Node))
+            return null;
+        if (request.IsRefused)
+            return new() { Unusable = Catalogue.UpdateRefused.With(request.RefusedBy, request.Reason) };
+        var prepared = request.IsAgreed ? ports.Updater.ReadPrepared(request.Id) : null;
+        if (prepared is null || (prepared.Changes.Count == 0 && kernel.Release == request.Kernel))
+            return new() { Unusable = Catalogue.UpdatePreparing.With() };
+        var reboot = new KernelChange(kernel.Release, request.Kernel);
+        return new() { NewKernel = reboot with { Update = PackageUpdate.Of(prepared), Patch = prepared.Patch } };
+    }
 
     /// <summary>A reboot comes first, because its run also loads the patch for the new kernel.</summary>
     /// <param name="reboot">The reboot that is due, or null.</param>

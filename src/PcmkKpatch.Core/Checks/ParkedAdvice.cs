@@ -3,6 +3,9 @@ namespace PcmkKpatch.Core.Checks;
 /// <summary>What to do with a parked node. A reboot is the usual way out, but not always safe or useful.</summary>
 public static class ParkedAdvice
 {
+    /// <summary>The reason begins with this if the packages of an update are not as they should be.</summary>
+    public const string AfterUpdate = "the update has failed: ";
+
     private const string NotRebooted = "; not rebooted, because ";
 
     /// <summary>The reason of a run whose rollback this issue prevents.</summary>
@@ -13,6 +16,12 @@ public static class ParkedAdvice
     /// <param name="view">The cluster. Null if the advice must not change with it, as in a notice.</param>
     public static string Find(string node, string reason, ClusterView? view = null)
     {
+        if (reason.StartsWith(AfterUpdate, StringComparison.Ordinal))
+        {
+            return $"on {node}, fix the cause, and run a failed scriptlet again with dnf reinstall. Then return it to "
+                + "service, and let it finish its update: pcmk-kpatch abort && pcmk-kpatch resume";
+        }
+
         var reboot = $"on {node}: systemctl reboot. Only if you trust its kernel, run there instead: pcmk-kpatch abort";
         if (FindObstacle(node, reason, view) is { } obstacle)
             return $"do not reboot {node} yet, because that is not safe. {obstacle}. After that, run {reboot}";

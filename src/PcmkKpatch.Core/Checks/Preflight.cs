@@ -27,14 +27,14 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
 
         // May this node reboot?
         new(Scope.Reboot, Stage.Acquire, on => on.CheckRetryDelay()),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckFirstTime()),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => RebootChecks.CheckSameKernel(on.NewKernel!, on.Cluster)),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckFirstTime)),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckSameKernel)),
         new(Scope.Reboot, Stage.Acquire, on => RebootSafety.CheckSetup(on.Ports, on.Cluster, on.Node)),
         new(Scope.Reboot, Always, on => on.CheckInhibitor()),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckKernelFiles()),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckPatchesForNewKernel()),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckKernelFiles)),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckPatchesForNewKernel)),
         new(Scope.Reboot, Stage.Gate, on => on.CheckChosenPatch()),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckNeed()),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckNeed)),
 
         // Is it this node's turn?
         new(Scope.Cluster, Stage.Acquire, on => on.CheckToken()),
@@ -176,21 +176,37 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     {
         Scope.Patch when Patch is null => [],
         Scope.Reboot when NewKernel is null => [],
+        // The node returns with the Pacemaker of the others.
+        _ when NewKernel?.Update is { HasPacemaker: true } =>
+            check.Find(this).Where(issue => issue.Id != Catalogue.FleetOldestAlone.Id),
         _ => check.Find(this),
     };
 
-    // If you start a run by hand, you have fixed what made the last one fail.
-    private IEnumerable<Issue> CheckRetryDelay() => Ports.Host.IsDebugStart
-        ? []
-        : ScheduleChecks.CheckRetryDelay(Ports.Journal.ReadLast(), Patch, Policy, Now);
+    // You have chosen the kernel of an update for all nodes, and it is not installed yet.
+    private IEnumerable<Issue> UnlessUpdating(Func<IEnumerable<Issue>> check) =>
+        NewKernel!.Update is null ? check() : [];
+
+    private IEnumerable<Issue> CheckSameKernel() => RebootChecks.CheckSameKernel(NewKernel!, Cluster);
+
+    // If you start a run by hand, or request a new update, you have fixed what made the last run fail.
+    private IEnumerable<Issue> CheckRetryDelay()
+    {
+        var last = Ports.Host.IsDebugStart ? null : Ports.Journal.ReadLast();
+        var isNewUpdate = NewKernel?.Update is { } update && update.Id != last?.Update?.Id;
+        return isNewUpdate ? [] : ScheduleChecks.CheckRetryDelay(last, Patch, Policy, Now);
+    }
 
     // You asked for a rehearsal now, so it waits neither for a window nor for the end of a hold.
     private IEnumerable<Issue> CheckTimetable() => IsRehearsal
         ? []
         : ScheduleChecks.CheckTimetable(
             Policy.Timetable(),
-            Run.Estimate(Policy, Ports.Journal.ReadLast(), withReboot: NewKernel is not null) + EstimateTrial(),
+            Run.Estimate(Policy, ReadComparableRun(), withReboot: NewKernel is not null) + EstimateTrial(),
             Now);
+
+    // An update takes longer than a reboot alone.
+    private Run? ReadComparableRun() =>
+        Ports.Journal.ReadLast() is { } last && (NewKernel?.Update is null || last.Update is not null) ? last : null;
 
     // The wait for a trial under load must fit into the window, too.
     private TimeSpan EstimateTrial()
@@ -250,7 +266,9 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     // because only the last answer is kept. If no patch for the new kernel is known, the check above reports that.
     private IEnumerable<Issue> CheckChosenPatch()
     {
-        var choice = Ports.Kernel.Choose(Policy.Patch, NewKernel!.To);
+        var choice = NewKernel is { Update: not null, Patch: { } downloaded }
+            ? new PatchChoice.Found(downloaded)
+            : Ports.Kernel.Choose(Policy.Patch, NewKernel!.To);
         // Such a patch is never loaded, so the node would return without one.
         if (choice is PatchChoice.Found { Module: var patch } && patch.Release == NewKernel.To)
         {
@@ -258,7 +276,7 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
                 .Concat(CheckQuarantine(patch));
         }
 
-        return Ports.BootLoader.FindWhyNoPatches(NewKernel.To) is null
+        return NewKernel.Update is null && Ports.BootLoader.FindWhyNoPatches(NewKernel.To) is null
             ? RebootChecks.CheckPatch(NewKernel, choice, Policy, Node)
             : [];
     }

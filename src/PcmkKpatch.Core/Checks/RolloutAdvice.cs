@@ -80,6 +80,7 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
         Verdict.ResourcesMissing => "see which resources did not return, and fix that: crm_mon -1rf",
         Verdict.DrainFailed => "see which resources did not move, and fix that: pcmk-kpatch report",
         Verdict.NotPersisted => $"on {node}, see why the patch is not loaded at boot: pcmk-kpatch check",
+        Verdict.UpdateFailed => $"on {node}, see what dnf has reported, and fix that: pcmk-kpatch report",
         Verdict.JournalLost => $"on {node}, check the disk: df -h /var/lib/pcmk-kpatch",
         _ => "see what has happened, and fix its cause: pcmk-kpatch report",
     };

@@ -17,6 +17,9 @@ public static class AttributeNames
     /// <summary>In a trial under load: the question of the waiting node, or the answer to it. Private, too.</summary>
     public const string Trial = "kpatch-trial";
 
+    /// <summary>Before an update: the versions that the node is about to install. Private, too.</summary>
+    public const string Update = "kpatch-update";
+
     /// <summary>The running kernel.</summary>
     public const string Kernel = "kpatch-kernel";
 

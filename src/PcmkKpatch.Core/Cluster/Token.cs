@@ -30,6 +30,9 @@ public enum TokenUse
 
     /// <summary>It is rebooting, into a newer kernel or as a rollback. So it is down, and that is no crash.</summary>
     Reboot,
+
+    /// <summary>It has left the cluster to install updates, and then reboots.</summary>
+    Update,
 }
 
 /// <summary>
@@ -92,7 +95,8 @@ public sealed record Token
     /// <summary>A failed rehearsal halted the rollout.</summary>
     public bool IsFailedRehearsal => State == TokenState.Halted && Use == TokenUse.Rehearsal;
 
-    public bool IsReboot => State == TokenState.Held && Use == TokenUse.Reboot;
+    /// <summary>The holder is out of the cluster on purpose, and returns after a reboot.</summary>
+    public bool IsReboot => State == TokenState.Held && Use is TokenUse.Reboot or TokenUse.Update;
 
     /// <summary>The free token that this node should take next. Null: any node may.</summary>
     public static Token FreeFor(string? next) =>

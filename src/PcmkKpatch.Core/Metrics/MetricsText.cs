@@ -189,6 +189,7 @@ internal static class ClusterMetrics
         text.Gauge("drained", "Whether a run has put this node in standby.", cluster.Drained);
         text.Gauge("holds", "The number of holds that prevent runs, as seen from this node.", cluster.Holds.Count);
         AddToken(text, cluster.Token, cluster.TokenOverdue);
+        UpdateMetrics.Add(text, cluster.Update, view.LocalNode);
         AddDrift(text, view);
         AddNodes(text, view.Nodes);
     }
@@ -319,7 +320,11 @@ public sealed record MetricsView
 /// <param name="Drained">A run has put this node in standby.</param>
 /// <param name="Holds">The holds in force.</param>
 public sealed record ClusterMetricsView(
-    ClusterView View, Token? Token, bool TokenOverdue, bool Drained, IReadOnlyList<Hold> Holds);
+    ClusterView View, Token? Token, bool TokenOverdue, bool Drained, IReadOnlyList<Hold> Holds)
+{
+    /// <summary>The requested update, or null.</summary>
+    public UpdateRequest? Update { get; init; }
+}
 
 /// <summary>One value of a metric, with its labels.</summary>
 internal sealed record Sample(double Value, params IReadOnlyList<(string Name, string Value)> Labels)

@@ -20,4 +20,7 @@ public sealed record NodePorts(
     IRehearsalStore Rehearsals,
     ILockspaces Lockspaces,
     ITrials Trials,
-    IPatchCopies Copies);
+    IPatchCopies Copies,
+    IUpdates Updates,
+    IUpdater Updater,
+    IClusterSoftware Software);

@@ -24,6 +24,8 @@ public sealed partial class NodeRun
 
         // A requested rehearsal comes first. It does not matter whether a patch is due.
         run = WithRequestedRehearsal(run with { Policy = policy });
+        var preparation = new UpdatePreparation(ports, clock);
+        preparation.Step(policy);
         var kernel = ports.Kernel.Read();
         var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, ports) : [new DueTask()];
         if (HaltForOlderNode(run, token, isAnyDue: due.Count > 0) is { } halted)
@@ -39,13 +41,15 @@ public sealed partial class NodeRun
         // The checks of the chosen task have read the cluster already.
         var asked = checks;
         var choice = DueWork.Choose(due, task => (asked = checks.For(task)).Ask(Stage.Acquire).Refusal);
-        if (choice.Chosen is not { } chosen)
+        if (choice is { Chosen: null, Refused.Count: 0 })
         {
-            return choice.Refused.Count == 0
-                ? StepResult.Done("no patch is due on this node")
-                : WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported));
+            // The request may have been withdrawn during this step, and no other step follows.
+            preparation.CleanUp();
+            return StepResult.Done("no patch is due on this node");
         }
 
+        if (choice.Chosen is not { } chosen)
+            return WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported));
         if (LateNodes.Find(asked) is { } late)
             return WaitFor(run, late);
         if (Turns.FindNodeAhead(run, token, chosen.Patch, asked.Cluster) is { } ahead)
@@ -81,7 +85,7 @@ public sealed partial class NodeRun
     // network, so it must not happen while the node is drained.
     private KernelChange? WithPatch(KernelChange? planned, Policy policy) => planned is null
         ? null
-        : planned with { Patch = ChoosePatch(policy, planned.To) };
+        : planned with { Patch = planned.Patch ?? ChoosePatch(policy, planned.To) };
 
     // Null if there is none, or if it is unusable.
     private PatchModule? ChoosePatch(Policy policy, string release) =>
@@ -105,8 +109,9 @@ public sealed partial class NodeRun
         // takes longer, the token was freed by hand.
         if (isAway && run.TimeWaited(Now) < RunTimes.ShortWait)
             return WaitForNode(run, issue.Why) with { After = s_poll };
-        // While the window is closed, there is time for everything but a rehearsal.
-        var isClosed = run.Rehearsal is null && run.Policy.Timetable().Open(Now.Wall) is null;
+        // While the window is closed, there is time for everything but what you have just requested.
+        var isClosed = run.Rehearsal is null && issue.Id != Catalogue.UpdatePreparing.Id
+            && run.Policy.Timetable().Open(Now.Wall) is null;
         var poll = isClosed || ScheduleChecks.IsOfTimetable(issue.Id) ? s_windowPoll : s_idlePoll;
         // Before the first rollout, it is normal that none is allowed. Later, something has deleted the token. A run
         // that you started by hand before the first rollout had a token of its own.

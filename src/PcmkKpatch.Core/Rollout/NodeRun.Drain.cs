@@ -92,7 +92,8 @@ public sealed partial class NodeRun
         Phase.Load => ContinueToLoad(run),
         // A rehearsal compares the node's health with this moment, as a run does with the moment of the load or the
         // reboot.
-        Phase.Reboot or Phase.Verify => GoToNext(run with { HealthBaseline = ports.Health.ReadBaseline() }),
+        Phase.Leave or Phase.Reboot or Phase.Verify =>
+            GoToNext(run with { HealthBaseline = ports.Health.ReadBaseline() }),
         _ => GoToNext(run),
     };
 

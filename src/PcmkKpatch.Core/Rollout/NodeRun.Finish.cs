@@ -174,6 +174,7 @@ public sealed partial class NodeRun
     {
         if (!run.IsReleaseRetry)
             QuarantineAfterTrial(run);
+        new UpdatePreparation(ports, clock).NoteEnd(run);
         var after = FindNextToken(run, token);
         var ended = run with { Ended = Now.Wall, TimesPostponed = Retries.CountTimesPostponed(run) };
         return ports.Tokens.Release(token, after, ended)

@@ -19,7 +19,7 @@ public sealed partial class NodeRun
         run = run with { Policy = policy, IsByHand = ports.Host.IsDebugStart };
         return run.Trial is { Step: TrialStep.Asked } trial && !run.IsByHand
             ? WaitAtGate(run, trial)
-            : AskGate(run, token!);
+            : TestUpdate(run) ?? AskGate(run, token!);
     }
 
     private StepResult AskGate(Run run, Token token)
@@ -118,7 +118,7 @@ public sealed partial class NodeRun
     {
         if (run.NewKernel is not { } planned)
             return null;
-        if (DueWork.ReadReboot(run.Policy, kernel, ports)?.To != planned.To)
+        if (planned.Update is null && DueWork.ReadReboot(run.Policy, kernel, ports)?.To != planned.To)
             return $"{run.Node} does not start {planned.To} next any more";
         return ports.Cluster.ReadStandby().IsAdministrators
             ? $"an administrator put {run.Node} in standby, so it is not rebooted"
@@ -155,8 +155,7 @@ public sealed partial class NodeRun
     private Run NoteWhatARunWouldMeet(Run run, List<Issue> warnings, Preflight rehearsal)
     {
         var kernel = rehearsal.Kernel;
-        var choice = ports.Kernel.Choose(run.Policy.Patch, kernel.Release);
-        var due = DueWork.Find(DueWork.ReadReboot(run.Policy, kernel, ports), choice, kernel);
+        var due = DueWork.Read(run.Policy, kernel, ports);
         var realRun = rehearsal with
         {
             IsRehearsal = false,
@@ -166,6 +165,9 @@ public sealed partial class NodeRun
         List<Issue> issues =
             [.. warnings, .. realRun.Find(Scope.Patch, Stage.Gate), .. realRun.Find(Scope.Reboot, Stage.Gate)];
         issues.AddRange(due.Select(task => task.Unusable).OfType<Issue>());
+        if (realRun.NewKernel?.Update is { } update
+            && UpdateChecks.CheckTransaction(ports.Updater, update.Id, run.Node) is { } ofUpdate)
+            issues.Add(ofUpdate);
         // A reboot always drains the node, and gates cannot switch off all of its checks.
         if (realRun.NewKernel is not null)
             issues = [.. issues.Union(realRun.Find(Scope.Node, Stage.Risk))];

@@ -94,7 +94,7 @@ public sealed partial class NodeRun
         {
             Cluster = view,
             // When the patch is loaded, the reboot is over.
-            NewKernel = run.Phase == Phase.Reboot ? run.NewKernel : null,
+            NewKernel = run.Phase is Phase.Leave or Phase.Reboot ? run.NewKernel : null,
         };
         if (preflight.Ask(Stage.Load).Refusal is { } refusal)
             return refusal;
@@ -227,7 +227,8 @@ public sealed partial class NodeRun
     private static Run Succeed(Run run)
     {
         run = run with { SoakLeft = TimeSpan.Zero };
-        var kernel = run.NewKernel is { } change ? $"{run.Node} runs {change.To}" : "";
+        var updated = run.Update is { } update ? $"has updated {update.Describe()}, " : "";
+        var kernel = run.NewKernel is { } change ? $"{run.Node} {updated}runs {change.To}" : "";
         if (run.Patch is not { } patch)
             return run with { Verdict = Verdict.Rebooted, Reason = kernel };
         var separator = kernel.Length > 0 ? ", and " : "";
@@ -278,7 +279,10 @@ public sealed partial class NodeRun
         return KeepOutOfService(run, mayReboot ? Phase.Rollback : Phase.Parked);
     }
 
-    private StepResult LeaveParked(Run run) => KeepOutOfService(run, Phase.Parked);
+    // Only a node that has joined the cluster can tell the others that it is parked.
+    private StepResult LeaveParked(Run run) => run.Update is { IsAway: true } update
+        ? GoTo(run.With(update with { MustPark = true }), Phase.Join)
+        : KeepOutOfService(run, Phase.Parked);
 
     // An abort that you requested before this was known must not return the node to service.
     private StepResult KeepOutOfService(Run run, Phase phase)

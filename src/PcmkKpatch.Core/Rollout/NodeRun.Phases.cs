@@ -30,7 +30,21 @@ public sealed partial class NodeRun
             IsSkipped = run => run.Trial is not { IsDrained: true, Step: not TrialStep.Passed },
             Limit = (_, run) => run.Trial!.Since - run.PhaseSince + FindStepLimit(run, run.Trial),
         },
-        new(Phase.Reboot, (on, run) => on.TryUnlessEnded(run, on.Reboot))
+        new(Phase.Leave, (on, run) => on.Leave(run))
+        {
+            IsSkipped = run => run.Update is null,
+            Limit = (_, run) => TimeLeftToDrain(run) + (run.Update!.IsAway ? s_rebootTimeout : s_minute),
+        },
+        new(Phase.Update, (on, run) => on.InstallUpdate(run))
+        {
+            IsSkipped = run => run.Update is null,
+        },
+        new(Phase.Repair, (on, run) => on.WaitForRepair(run))
+        {
+            IsSkipped = OnlyAfterFailure,
+        },
+        new(Phase.Reboot, (on, run) =>
+            run.Update is null ? on.TryUnlessEnded(run, on.Reboot) : on.RebootAfterUpdate(run))
         {
             IsSkipped = run => run.NewKernel is null,
             Limit = (_, run) => TimeLeftToDrain(run) + (run.NewKernel!.IsRebootRequested ? s_rebootTimeout : s_minute),
@@ -82,6 +96,10 @@ public sealed partial class NodeRun
             IsSkipped = OnlyAfterFailure,
             ChangesKernel = true,
             IsPublishedAtOnce = true,
+        },
+        new(Phase.Join, (on, run) => on.Join(run))
+        {
+            IsSkipped = run => run.Update is not { IsAway: true },
         },
         new(Phase.Unstandby, (on, run) => on.Unstandby(run))
         {

@@ -22,6 +22,12 @@ public sealed partial class NodeRun
         if (!SetRebootToken(run, isRebooting: true))
             return StepResult.Wait(run, s_readBack, "publishing that this node is about to reboot");
         ports.Cluster.BumpCibVersion();
+        return RequestReboot(run);
+    }
+
+    private StepResult RequestReboot(Run run)
+    {
+        var planned = run.NewKernel!;
         // If the boot loader cannot try a kernel once, the new one is the default already. Ask twice, because the first
         // call may fail after it has made the change.
         if (planned.DefaultKernel == DefaultKernel.Old && !TryOnce(planned) && !TryOnce(planned))
@@ -40,7 +46,8 @@ public sealed partial class NodeRun
         if (token?.IsHeldBy(run.Node, run.Id) != true
             || (token.State == TokenState.Held && token.IsReboot == isRebooting))
             return true;
-        var use = isRebooting ? TokenUse.Reboot : TokenUse.Run;
+        var whileAway = run.Phase == Phase.Leave ? TokenUse.Update : TokenUse.Reboot;
+        var use = isRebooting ? whileAway : TokenUse.Run;
         // Nothing is loaded before the reboot.
         var build = isRebooting ? "" : run.NewKernel?.Patch?.BuildId ?? "";
         _ = ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, use, build));
@@ -51,10 +58,15 @@ public sealed partial class NodeRun
     {
         if (FindWhyNoRebootIsDue(run, kernel) is { } why)
             return Fail(run, Verdict.Refused, why);
-        // Journal this before the boot loader is changed, and before the request, which soon stops the worker.
-        planned = planned with { DefaultKernel = DefaultKernel.Old, IsRebootRequested = true };
-        return StepResult.AtOnce(run with { NewKernel = planned });
+        return StepResult.AtOnce(run with { NewKernel = WithRebootRequested(planned) });
     }
+
+    // Journal this before the boot loader is changed, and before the request, which soon stops the worker.
+    private static KernelChange WithRebootRequested(KernelChange planned) => planned with
+    {
+        DefaultKernel = planned.To == planned.From ? DefaultKernel.New : DefaultKernel.Old,
+        IsRebootRequested = true,
+    };
 
     private bool TryOnce(KernelChange planned) =>
         ports.BootLoader.TryOnce(planned.To, afterwards: planned.From) is null;
@@ -67,10 +79,15 @@ public sealed partial class NodeRun
     // The node is back, still in standby. It takes no resources before it was checked.
     private StepResult Rejoin(Run run)
     {
+        // The node may have lost its power before the cluster was allowed to start.
+        if (run.Update is { IsAway: true })
+            return StartCluster(run);
         var kernel = ports.Kernel.Read();
         var planned = run.NewKernel!;
         if (kernel.Release != planned.To)
             return Fail(run, Verdict.RebootFailed, DescribeOtherKernel(run, kernel));
+        if (run.Update is { IsRebooted: false } update)
+            return StepResult.AtOnce(run.With(update with { IsRebooted = true }));
         var view = ports.Cluster.Read();
         // A node without network is online in a cluster of its own.
         if (!view.QuorumByMembership || view.Local is not { Online: true, Pending: false })
@@ -99,7 +116,7 @@ public sealed partial class NodeRun
     private static string DescribeOtherKernel(Run run, KernelView kernel)
     {
         var planned = run.NewKernel!;
-        var remedy = planned.DefaultKernel == DefaultKernel.Old
+        var remedy = planned is { DefaultKernel: DefaultKernel.Old, Update: null }
             ? ". Find out why, and make the new one the default to try it again"
             : "";
         return $"{run.Node} started {kernel.Release} instead of {planned.To}{remedy}";

@@ -24,6 +24,8 @@ public sealed partial class NodeRun
         {
             BootCause.PlannedReboot => ContinueAfterPlannedReboot(run, before.HealthBaseline),
             BootCause.Rollback => ReturnAfterRollback(run),
+            // The phase finds out by itself what has become of the packages.
+            BootCause.DuringUpdate => GoTo(run with { HealthBaseline = before.HealthBaseline }, run.Phase),
             // The patch is loaded at boot, so nothing has changed.
             BootCause.Orderly when quarantined is null && IsPatchedAtBoot(run) =>
                 GoTo(run with { HealthBaseline = ports.Health.ReadBaseline() }, run.Phase),
@@ -35,10 +37,11 @@ public sealed partial class NodeRun
     {
         { Phase: Phase.Reboot, NewKernel.IsRebootRequested: true } => BootCause.PlannedReboot,
         // The node did not reboot in time, so the run was parked, and you have rebooted the node since.
-        { Phase: Phase.Parked, Verdict: Verdict.RebootFailed } => BootCause.PlannedReboot,
+        { Phase: Phase.Parked or Phase.Join, Verdict: Verdict.RebootFailed } => BootCause.PlannedReboot,
         // The node could not join the cluster, so you have rebooted it to get the old kernel back.
         { Phase: Phase.Rejoin, IsShutDown: true } => BootCause.PlannedReboot,
         { Phase: Phase.Rollback } => BootCause.Rollback,
+        { Phase: Phase.Update or Phase.Repair or Phase.Join } => BootCause.DuringUpdate,
         { IsShutDown: true } => BootCause.Orderly,
         _ => BootCause.Crash,
     };
@@ -169,5 +172,8 @@ public sealed partial class NodeRun
 
         // The run has rebooted the node to remove the patch, or to get the old kernel back.
         Rollback,
+
+        // The run had stopped the cluster on this node, so it does not matter why.
+        DuringUpdate,
     }
 }

@@ -11,7 +11,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private Moment Now => clock();
 
     // The parts answer questions. Only this class changes a phase or a verdict.
-    private StopReasons Stops => new(ports.Host, ports.Tokens, ports.Rehearsals, ports.Cluster, ports.Forecast, clock);
+    private StopReasons Stops =>
+        new(ports.Host, ports.Tokens, ports.Rehearsals, ports.Updates, ports.Cluster, ports.Forecast, clock);
 
     private TurnOrder Turns => new(ports.Host, ports.Cluster, ports.Forecast, ports.Rehearsals, clock);
 

@@ -105,7 +105,8 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
     {
         var run = new NodeRun(ports, clock);
         var isKernelUntouched = before is { Phase: Phase.Standby or Phase.Drain or Phase.Trial or Phase.Install }
-            or { Phase: Phase.Reboot, NewKernel.IsRebootRequested: false };
+            or { Phase: Phase.Reboot, NewKernel.IsRebootRequested: false }
+            or { Phase: Phase.Leave, Update.IsAway: false };
         if (isKernelUntouched && step.Run!.Phase != Phase.Unstandby && run.EndIfOverdue(before, failure) is { } end)
             step = WithPhaseStart(end, before);
         // Nobody publishes that the node returns, so do not wait for that.
@@ -116,6 +117,12 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
 
     private StepResult Begin(string? damaged)
     {
+        if (ports.Software.IsBlocked())
+        {
+            throw new ToolFailedException("an update", null, "its journal is lost, and it may be incomplete. Check the "
+                + "packages with dnf check. Then: rm /var/lib/pcmk-kpatch/updating && pcs cluster start");
+        }
+
         // Without a run in the journal, the cluster should have nothing of ours. If it does, the journal was lost.
         var token = ports.Tokens.Read();
         var hasToken = token?.IsHeldOn(ports.Host.Node) == true;

@@ -119,7 +119,7 @@ public static class StepNotices
             yield break;
         if (FindProgress(step, run) is var (progress, text))
             yield return new Notice(progress, run.Node, text) { Run = run };
-        // A run that only releases its token once more was reported when it ended. And you cancel a rehearsal yourself.
+        // A run that only releases its token once more was reported when it ended. And you cancel a request yourself.
         if (step.After is not null || run.IsReleaseRetry || run.Verdict == Verdict.Cancelled)
             yield break;
         var end = FindEnd(run, step);
@@ -155,7 +155,8 @@ public static class StepNotices
             if (isBeginning && run.Phase is not (Phase.Gate or Phase.Trial or Phase.Release))
                 return (Event.RunStarted, DescribeTask(run));
             if (before.Phase == Phase.Drain
-                && run.Phase is Phase.Trial or Phase.Reboot or Phase.Install or Phase.Load or Phase.Verify)
+                && run.Phase is Phase.Trial or Phase.Leave or Phase.Reboot or Phase.Install or Phase.Load
+                    or Phase.Verify)
                 return (Event.NodeDrained, "the node is drained");
             if (before.Phase == Phase.Verify && run.Phase == Phase.Soak)
                 return (Event.PatchInForce, $"{run.Patch!.Name} is in force");
@@ -172,6 +173,8 @@ public static class StepNotices
     {
         if (run.Rehearsal is not null)
             return "the rehearsal begins";
+        if (run.Update is { } update)
+            return $"the run begins: update {update.Describe()}, and reboot into {run.NewKernel!.To}";
         return $"the run begins: {(run.NewKernel is { } kernel ? $"reboot into {kernel.To}" : run.Patch!.Name)}";
     }
 

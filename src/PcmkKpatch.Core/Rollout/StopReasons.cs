@@ -14,10 +14,10 @@ internal sealed record Ending(Verdict Verdict, string Reason)
 
 /// <summary>Why a run must end, or its node must return early: you, a lost node, or a service that is down.</summary>
 internal sealed class StopReasons(
-    IHost host, ITokenStore tokens, IRehearsalStore rehearsals, ICluster cluster, IImpactForecast forecast,
-    Func<Moment> clock)
+    IHost host, ITokenStore tokens, IRehearsalStore rehearsals, IUpdates updates, ICluster cluster,
+    IImpactForecast forecast, Func<Moment> clock)
 {
-    /// <summary>An abort, a lost token or a cancelled rehearsal ends the run, whatever it is doing.</summary>
+    /// <summary>An abort, a lost token or a cancelled request ends the run, whatever it is doing.</summary>
     public Ending? FindInAnyPhase(Run run) => FindInAnyPhase(run, out _);
 
     public Ending? FindInAnyPhase(Run run, out Token? token)
@@ -28,6 +28,9 @@ internal sealed class StopReasons(
         token = tokens.Read();
         if (token?.IsHeldBy(run.Node, run.Id) != true)
             return new Ending(Verdict.TakenAway, "the token was taken away from this run");
+        // If the packages are installed, the run continues to its end.
+        if (run.Update is { IsInstalled: false } update && !IsStillRequested(update))
+            return new Ending(Verdict.Cancelled, "the update was cancelled");
         return run.Rehearsal is { } rehearsal && rehearsals.Read()?.Id != rehearsal.Id
             ? new Ending(Verdict.Cancelled, "the rehearsal was cancelled")
             : null;
@@ -119,6 +122,9 @@ internal sealed class StopReasons(
     private static Ending? FindLossInTrial(Trial trial, ClusterView view) => view.Node(trial.Node) is { IsLost: false }
         ? null
         : new Ending(Verdict.Refused, $"{trial.Node} left the cluster in its trial under load");
+
+    private bool IsStillRequested(PackageUpdate update) =>
+        updates.Read() is { IsAgreed: true } now && now.Id == update.Id;
 
     private Ending? FindStopOfAgent() => host.ReadPolicy() is null ? Ending.AgentStopped : null;
 

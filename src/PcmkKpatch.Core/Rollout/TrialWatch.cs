@@ -15,7 +15,7 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
 
     private Moment Now => clock();
 
-    /// <summary>Only such a node can be asked for a trial.</summary>
+    /// <summary>Only such a node can be asked for a trial, and one that was updated.</summary>
     public static bool MayBeAsked(Policy policy, KernelView kernel) =>
         kernel.Patches.Count > 0 || policy.Reboot != KernelReboot.No;
 
@@ -24,7 +24,7 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
     public TimeSpan? Step(Policy policy)
     {
         var kernel = ports.Kernel.Read();
-        if (!MayBeAsked(policy, kernel))
+        if (!MayBeAsked(policy, kernel) && ports.Journal.ReadLast()?.Update is null)
             return null;
         var token = ports.Tokens.Read();
         if (token is { State: TokenState.Held, IsRehearsal: false } && token.Node != ports.Host.Node)

@@ -23,7 +23,16 @@ public enum Phase
     /// <summary>Waits until a patched node has carried services for soak, once in a rollout.</summary>
     Trial,
 
-    /// <summary>Reboots the drained node into its newer kernel, if reboot=yes is set and there is one.</summary>
+    /// <summary>Stops the cluster on the drained node, if you have requested an update.</summary>
+    Leave,
+
+    /// <summary>Installs the packages of the update, and verifies them in the RPM database.</summary>
+    Update,
+
+    /// <summary>Keeps the node out of the cluster, because its update is incomplete: you must act.</summary>
+    Repair,
+
+    /// <summary>Reboots the drained node after an update, or into its newer kernel if reboot=yes is set.</summary>
     Reboot,
 
     /// <summary>Waits until the rebooted node has joined the cluster, and checks which kernel it runs.</summary>
@@ -46,6 +55,9 @@ public enum Phase
 
     /// <summary>Reboots the node because it is unhealthy, if rollback=reboot is set.</summary>
     Rollback,
+
+    /// <summary>Starts the cluster on the node again, if its update has ended without a reboot.</summary>
+    Join,
 
     /// <summary>Ends the standby that the run has set, also after a failure.</summary>
     Unstandby,
@@ -85,7 +97,7 @@ public enum Verdict
     /// <summary>The patch is in force and the node is healthy.</summary>
     Patched,
 
-    /// <summary>The node runs its new kernel and is healthy. No live patch was loaded.</summary>
+    /// <summary>The node has its new kernel or packages, and is healthy. No live patch was loaded.</summary>
     Rebooted,
 
     /// <summary>A check refused the run before the kernel was changed.</summary>
@@ -145,8 +157,11 @@ public enum Verdict
     /// <summary>The rehearsal succeeded; no patch was loaded.</summary>
     Rehearsed,
 
-    /// <summary>The rehearsal was cancelled while this node took part in it.</summary>
+    /// <summary>The rehearsal or the update was cancelled while this node took part in it.</summary>
     Cancelled,
+
+    /// <summary>The packages of an update were not installed, or only in part, or a scriptlet failed.</summary>
+    UpdateFailed,
 }
 
 /// <summary>What follows from a verdict.</summary>

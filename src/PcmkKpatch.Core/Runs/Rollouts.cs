@@ -160,6 +160,8 @@ public sealed record PastRollout(IReadOnlyList<PastRun> Runs)
         get
         {
             var names = Patches.Select(patch => patch.Name).Distinct(StringComparer.Ordinal).ToList();
+            if (IsUpdate)
+                names.Insert(0, "package update");
             var results = LastOfEach
                 .GroupBy(run => run.Word, StringComparer.Ordinal)
                 .Select(runs => $"{Describe(runs.Key)} {string.Join(", ", runs.Select(run => run.Node))}");
@@ -170,8 +172,10 @@ public sealed record PastRollout(IReadOnlyList<PastRun> Runs)
     /// <summary><see cref="Summary"/> with the times.</summary>
     public string Sentence => $"{Summary}; began {TimeText.Utc(Began)}, took {TimeText.Duration(Took)}";
 
-    private static string Describe(string result) =>
-        result == Verdict.Rebooted.Word() ? "rebooted into a new kernel:" : $"{result} on";
+    private bool IsUpdate => Runs.Any(run => run.Summary.Update is not null);
+
+    private string Describe(string result) =>
+        result == Verdict.Rebooted.Word() && !IsUpdate ? "rebooted into a new kernel:" : $"{result} on";
 }
 
 /// <summary>A patch of a rollout.</summary>
@@ -226,8 +230,8 @@ public static class RolloutHistory
 
     /// <summary>
     /// Groups the runs into rollouts, the first one first. A run belongs to the previous rollout if that already has
-    /// the same build. Otherwise it must begin within a day after it, its node must have neither another build nor a
-    /// success there, and its kernel no other patch.
+    /// the same update, or the same build. Otherwise it must be no update, it must begin within a day after it, its
+    /// node must have neither another build nor a success there, and its kernel no other patch.
     /// </summary>
     public static IReadOnlyList<PastRollout> Group(IEnumerable<PastRun> runs)
     {
@@ -279,6 +283,8 @@ public static class RolloutHistory
 
     private static bool Belongs(PastRun run, List<PastRun> rollout)
     {
+        if (run.Summary.Update is { } update)
+            return rollout.Exists(other => other.Summary.Update == update);
         var build = run.Summary.Build;
         if (build is not null && rollout.Exists(other => other.Summary.Build == build))
             return true;

@@ -10,10 +10,10 @@ namespace PcmkKpatch.Core.Runs;
 public sealed record Run
 {
     /// <summary>
-    /// The format of this record. A version that does not know a format refuses to read it. Format 1 only lacks
-    /// members, so it is read with their defaults.
+    /// The format of this record. A version that does not know a format refuses to read it. Formats 1 and 2 only
+    /// lack members, so they are read with their defaults.
     /// </summary>
-    public const int KnownFormat = 2;
+    public const int KnownFormat = 3;
 
     /// <summary>After that many drains without a load the rollout halts.</summary>
     public const int MostFailedDrains = 3;
@@ -42,6 +42,10 @@ public sealed record Run
 
     /// <summary>The kernel into which the run reboots the node; null if it does not.</summary>
     public KernelChange? NewKernel { get; init; }
+
+    /// <summary>The packages that the run installs before that reboot; null if there are none.</summary>
+    [JsonIgnore]
+    public PackageUpdate? Update => NewKernel?.Update;
 
     /// <summary>
     /// The patch to load; null before <see cref="Phase.Gate"/>, and before <see cref="Phase.Rejoin"/> if the run
@@ -231,6 +235,8 @@ public sealed record Run
     private static TimeSpan EstimateFirst(Policy policy, bool withReboot) =>
         policy.TransitionTimeout + policy.Soak + TimeSpan.FromMinutes(withReboot ? 30 : 10);
 
+    public Run With(PackageUpdate update) => this with { NewKernel = NewKernel! with { Update = update } };
+
     public Run WithEvidence(IEnumerable<string> evidence) =>
         this with { Evidence = [.. Evidence.Concat(evidence).Distinct().Take(MostEvidence)] };
 
@@ -274,11 +280,14 @@ public enum TokenRelease
     Begun,
 }
 
-/// <summary>A reboot into a newer kernel.</summary>
+/// <summary>A reboot into a newer kernel, or after an update.</summary>
 /// <param name="From">The release of the running kernel.</param>
-/// <param name="To">The release of the new kernel.</param>
+/// <param name="To">The release of the new kernel. After an update, it may be the same one, or an older one.</param>
 public sealed record KernelChange(string From, string To)
 {
+    /// <summary>The packages that are installed first; null if the new kernel is installed already.</summary>
+    public PackageUpdate? Update { get; init; }
+
     /// <summary>The patch for the new kernel, as chosen before the drain; null if there was none.</summary>
     public PatchModule? Patch { get; init; }
 

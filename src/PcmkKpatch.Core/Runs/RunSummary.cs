@@ -41,6 +41,12 @@ public sealed record RunSummary
     /// <summary>The patch's package, or null.</summary>
     public string? Package { get; init; }
 
+    /// <summary>The id of the update to which the run belongs, or null.</summary>
+    public string? Update { get; init; }
+
+    /// <summary>How many packages that update has changed; null if the run has not installed them all.</summary>
+    public int? Updated { get; init; }
+
     /// <summary>The live patches that were in force before.</summary>
     public IReadOnlyList<string> From { get; init; } = [];
 
@@ -72,6 +78,7 @@ public sealed record RunSummary
     /// <summary>The run left the kernel unchanged, and the node tries again later.</summary>
     public bool IsPostponed => Verdict == Runs.Verdict.Refused.Word()
         || Verdict == Runs.Verdict.DrainFailed.Word()
+        || Verdict == Runs.Verdict.Cancelled.Word()
         || Verdict == Runs.Verdict.AgentStopped.Word();
 
     /// <summary>The next run was postponed for the same patch. It counts this one, which need not be kept.</summary>
@@ -96,6 +103,8 @@ public sealed record RunSummary
             Build = run.Patch?.BuildId,
             Kernel = run.Patch?.Release,
             Package = run.Patch?.Package,
+            Update = run.Update?.Id,
+            Updated = run.Update is { IsInstalled: true } update ? update.Packages : null,
             From = run.PatchBaseline ?? [],
             TimesPostponed = run.TimesPostponed,
             Phases = PhaseTime.Between([.. starts], ended - began),
@@ -133,6 +142,8 @@ public sealed record RunSummary
             Build = words.Text("build"),
             Kernel = words.Text("kernel"),
             Package = words.Text("package"),
+            Update = words.Text("update"),
+            Updated = int.TryParse(words.Text("updated"), CultureInfo.InvariantCulture, out var count) ? count : null,
             From = words.List("from"),
             TimesPostponed = times,
             Phases = PhaseTime.Between(
@@ -157,7 +168,9 @@ public sealed record RunSummary
             + $" from={CibText.List(From.Take(MostResources))}"
             + $" postponed={TimesPostponed}"
             + $" phases={CibText.Pairs(phases)} why={CibText.Escape(CibText.Clip(Reason, LongestSentence))}";
-        // The next node needs this, so it is no detail.
+        // The next node needs these, so they are no details.
+        if (Update is not null)
+            text += $" update={CibText.Escape(Update)} updated={Updated}";
         if (Trial is not null)
             text += $" {Trial.Text(MostResources)}";
         if (!withDetails)

@@ -2,21 +2,25 @@ using System.Text.Json.Serialization;
 
 namespace PcmkKpatch.Core.Runs;
 
-/// <summary>What is tried under load: a live patch, or a new kernel.</summary>
+/// <summary>What is tried under load: a live patch, a new kernel, or the packages of an update.</summary>
 /// <param name="Kernel">The release of the kernel.</param>
 /// <param name="Patch">The name of the patch; null if only the kernel is tried.</param>
 public sealed record TrialSubject(string Kernel, string? Patch)
 {
+    /// <summary>The id of the update; null if no packages are tried.</summary>
+    public string? Update { get; init; }
+
     /// <summary>What the run puts on its node; null if it has not chosen anything.</summary>
     public static TrialSubject? Of(KernelChange? newKernel, PatchModule? patch)
     {
         if (newKernel is not null)
-            return new(newKernel.To, newKernel.Patch?.Name);
+            return new(newKernel.To, newKernel.Patch?.Name) { Update = newKernel.Update?.Id };
         return patch is null ? null : new(patch.Release, patch.Name);
     }
 
     /// <summary>A trial of this has also tried the other.</summary>
-    public bool Covers(TrialSubject other) => Kernel == other.Kernel && (other.Patch is null || Patch == other.Patch);
+    public bool Covers(TrialSubject other) => Kernel == other.Kernel
+        && (other.Patch is null || Patch == other.Patch) && (other.Update is null || Update == other.Update);
 
     public bool IsIn(KernelView kernel) =>
         kernel.Release == Kernel && (Patch is null || kernel.Patch(Patch) is { InForce: true });
@@ -24,7 +28,7 @@ public sealed record TrialSubject(string Kernel, string? Patch)
     public bool IsPublishedBy(NodeView node) => node[AttributeNames.Kernel] == Kernel
         && (Patch is null || node[AttributeNames.Patch].Split(' ').Contains(Patch));
 
-    public override string ToString() => Patch ?? $"kernel {Kernel}";
+    public override string ToString() => Update is null ? Patch ?? $"kernel {Kernel}" : "the update";
 }
 
 /// <summary>How far a trial is.</summary>
@@ -80,13 +84,12 @@ public sealed record Trial(string Node, TrialSubject Subject, IReadOnlyList<stri
         var subject = words.List("trial");
         if (subject is not [var node, var kernel, ..] || words.List("carried") is not { Count: > 0 } services)
             return null;
-        return new(node, new(kernel, subject.ElementAtOrDefault(2)), services, IsDrained: false)
-        {
-            Step = TrialStep.Passed,
-        };
+        var tried = new TrialSubject(kernel, subject.ElementAtOrDefault(2)) { Update = words.Text("tried") };
+        return new(node, tried, services, IsDrained: false) { Step = TrialStep.Passed };
     }
 
     internal string Text(int mostServices) =>
         $"trial={CibText.List([Node, Subject.Kernel, Subject.Patch ?? ""])} "
-        + $"carried={CibText.List(Services.Take(mostServices))}";
+        + $"carried={CibText.List(Services.Take(mostServices))}"
+        + (Subject.Update is { } update ? $" tried={CibText.Escape(update)}" : "");
 }

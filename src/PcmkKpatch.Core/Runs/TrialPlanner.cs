@@ -14,8 +14,11 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
     /// </summary>
     public TrialSubject? FindSubject(string node, TrialSubject wanted, bool isKernelNew)
     {
-        var subject = isKernelNew && FindPatched(node, wanted).Count == 0 ? wanted with { Patch = null } : wanted;
-        return FindPatched(node, subject).Count > 0 ? subject : null;
+        TrialSubject[] whole = isKernelNew ? [wanted, wanted with { Patch = null }] : [wanted];
+        // The first node of an update may get a patch or a kernel that another node has got without it.
+        var parts = whole.Where(subject => subject.Update is not null).Select(subject => subject with { Update = null })
+            .Where(part => view.Node(node) is not { } own || !part.IsPublishedBy(own));
+        return whole.Concat(parts).FirstOrDefault(subject => FindPatched(node, subject).Count > 0);
     }
 
     /// <summary>The trial for which this node waits. Null if no patched node has anything to carry.</summary>
@@ -93,6 +96,9 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
     // A node only publishes its patch while the cluster is idle. Its run was published together with the free token.
     private bool Has(NodeView node, TrialSubject subject)
     {
+        var updates = FindRuns(node.Name).Where(run => run.Updated is not null).Select(run => run.Update);
+        if (subject.Update is not null && !updates.Contains(subject.Update))
+            return false;
         if (subject.IsPublishedBy(node))
             return true;
         var state = NodeState.Parse(node.State);
@@ -102,9 +108,11 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
             return false;
         return last.Kernel is null
             ? isSilent && subject.Patch is null
-            : new TrialSubject(last.Kernel, last.Patch).Covers(subject);
+            : new TrialSubject(last.Kernel, last.Patch).Covers(subject with { Update = null });
     }
 
-    private RunSummary? FindLastRun(string node) =>
-        histories.FirstOrDefault(history => history.Node == node)?.Runs.FirstOrDefault(run => !run.IsPostponed);
+    private RunSummary? FindLastRun(string node) => FindRuns(node).FirstOrDefault(run => !run.IsPostponed);
+
+    private IReadOnlyList<RunSummary> FindRuns(string node) =>
+        histories.FirstOrDefault(history => history.Node == node)?.Runs ?? [];
 }

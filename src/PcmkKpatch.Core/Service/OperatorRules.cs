@@ -35,6 +35,14 @@ public static class OperatorRules
         _ => new(Refusal: null, WritesRequest: true),
     };
 
+    /// <summary>Null if "update --repair" may have the packages of this node installed once more.</summary>
+    public static string? FindWhyNoRepair(Run? run, Func<ClusterState> readState) => run?.Phase switch
+    {
+        Phase.Repair => null,
+        Phase.Join when readState() != ClusterState.Running => null,
+        _ => "no update waits for a repair on this node. To see what does: pcmk-kpatch status",
+    };
+
     /// <summary>
     /// The rollout is halted then, not free: you look at what that node left behind first, and "resume" is a second
     /// decision.

@@ -52,7 +52,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
     }
 
     /// <summary>
-    /// A wait ends early if the token changes, if you request a rehearsal, after a debug-start, or if the agent is
+    /// A wait ends early if the token or one of your requests changes, after a debug-start, or if the agent is
     /// stopped. All of that is in files on this node, so this starts no process.
     /// </summary>
     public bool HasNews()
@@ -60,7 +60,8 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         if (_doneSince is not null)
             return false;
         var (before, now) = (_cibBeforeStep!, _process.ReadCib());
-        return now.Token != before.Token || now.Rehearsal != before.Rehearsal || _process.LastStart != _lastStart;
+        return now.Token != before.Token || now.Rehearsal != before.Rehearsal || now.Update != before.Update
+            || _process.LastStart != _lastStart;
     }
 
     /// <summary>

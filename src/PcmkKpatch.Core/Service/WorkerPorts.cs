@@ -9,6 +9,9 @@ public sealed record StoredCib(Token? Token, RehearsalRequest? Rehearsal, IReadO
 {
     /// <summary>It has properties of an older version, which a worker must convert.</summary>
     public bool HasOldProperties { get; init; }
+
+    /// <summary>The requested update. Null if there is none.</summary>
+    public UpdateRequest? Update { get; init; }
 }
 
 /// <summary>The worker's process, and systemd around it.</summary>

@@ -18,6 +18,9 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
 
     public void Publish(StepResult step)
     {
+        // The cluster is stopped on this node.
+        if (step.Run?.Update is { IsAway: true })
+            return;
         // The history comes first. A node that sees that this one is patched must also find its run.
         Try(() => PublishRecords(step));
         Try(() => PublishState(step));

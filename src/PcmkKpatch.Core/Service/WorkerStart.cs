@@ -10,6 +10,7 @@ internal static class WorkerStart
         node.HasJournal
         || node.HasOldFiles || seen.Cib.HasOldProperties
         || seen.Due.Count > 0
+        || seen.Cib.Update?.IsOpenOn(node.Host.Node) == true
         // Only the worker asks dnf, because that takes longer than an operation may.
         || (Parameters.IsPackage(seen.Policy.Patch) && node.IsPackageQueryDue(seen.Kernel.Release))
         // The worker deletes its file, unless the patch still waits for its trial under load.
@@ -29,7 +30,7 @@ internal static class WorkerStart
     // The run of another node waits for a trial under load on this one. Only the worker can answer it.
     private static bool IsAskedForTrial(IAgentNode node, MonitorView seen) =>
         seen.Cib.Token is { State: TokenState.Held, IsRehearsal: false } held
-        && TrialWatch.MayBeAsked(seen.Policy, seen.Kernel)
+        && (TrialWatch.MayBeAsked(seen.Policy, seen.Kernel) || seen.Cib.Update is not null)
         && TrialQuestion.Find(node.Host.Node, held, node.ReadTrialMessages()) is not null;
 }
 

@@ -61,6 +61,7 @@ internal static class CommandLine
         CheckCommand.Define(services),
         InspectCommand.Define(services),
         RehearseCommand.Define(services),
+        UpdateCommand.Define(services),
         HoldCommand.Define(services),
         ResumeCommand.Define(services),
         AbortCommand.Define(services),
@@ -74,6 +75,7 @@ internal static class CommandLine
         RestorePatchCommand.Define(services),
         MigrateCommand.Define(services),
         SelfCheckCommand.Define(services),
+        PrepareUpdateCommand.Define(services),
         new Subcommand(CommandGroup.Internal, "run", "the worker", [], _ => services.RunWorker())
         {
             Description = "The worker. It runs as pcmk-kpatch-run.service, not by hand.",

@@ -81,7 +81,8 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
     {
         var cluster = query.Cluster;
         var holds = cluster.Holds.Select(stored => stored.Hold).ToList();
-        return new(cluster.View, cluster.Token, query.TokenIsOld, query.InOurStandby, holds);
+        return new(cluster.View, cluster.Token, query.TokenIsOld, query.InOurStandby, holds)
+        { Update = cluster.Update };
     }
 
     private Fact<PatchState?> PatchStateOf(Fact<KernelView> running, Fact<Policy?> wanted)

@@ -11,6 +11,13 @@ internal sealed class NodePlanner(
     // It changes neither the kernel nor its patches, and begins whatever the other nodes wait for.
     private readonly bool _isRehearsal = purpose == PlanPurpose.Rehearsal;
 
+    // What the nodes wait for now does not matter for a request that you are about to make.
+    private readonly bool _isNewRequest = purpose is PlanPurpose.Rehearsal or PlanPurpose.Update;
+
+    /// <summary>The requested update, or null. It is among the cluster properties.</summary>
+    public UpdateRequest? Update { get; } =
+        config.OrNull()?.Properties.GetValueOrDefault(CibUpdates.Id) is { } text ? UpdateRequest.Parse(text) : null;
+
     /// <summary>Why no run would start on that node. Null if one may.</summary>
     public string? WhyNot(NodeView node) => node switch
     {
@@ -65,6 +72,10 @@ internal sealed class NodePlanner(
             return plan;
         if (node.Name != view.LocalNode)
         {
+            if (purpose == PlanPurpose.Update)
+                return plan with { Due = true, NewKernel = plan.Kernel ?? "", Update = "" };
+            if (Update is { IsAgreed: true } && Update.IsOpenOn(node.Name))
+                return plan with { Due = true, NewKernel = Update.Kernel, Update = Update.Id };
             var due = PublishedWork.IsDue(node, release => ports.Kernel.Choose(policy.Patch, release));
             // The result of a rehearsal says nothing of a reboot.
             var newKernel = NodeState.Parse(node.State).IsDue == false ? null : FindNewKernel(node);
@@ -99,10 +110,13 @@ internal sealed class NodePlanner(
         var isRebooted = plan.NewKernel is not null && !_isRehearsal;
         var drain = node.Standby || isRebooted ? DrainMode.Standby : policy.Drain;
         issues.AddRange(checks(node.Name, drain).Find(Scope.Node, plan.IsSimulated ? null : Stage.Acquire));
+        // Only the node knows whether it gets a newer Pacemaker.
+        if (isRebooted && plan.Update is not null)
+            issues.RemoveAll(issue => issue.Id == Catalogue.FleetOldestAlone.Id);
         var levels = policy.Levels(drain, isRebooted);
         // Another node knows best what it waits for. A missing permission is reported once for the whole cluster.
         var isWaiting = !plan.ReadNow && NodeState.Parse(node.State).IsKeptWaiting;
-        if (isWaiting && !_isRehearsal && AtLevel(GateLevel.Refuse, levels, issues).Count == 0)
+        if (isWaiting && !_isNewRequest && AtLevel(GateLevel.Refuse, levels, issues).Count == 0)
             issues.Add(PublishedWork.WithRemedy(Catalogue.PlanWaiting.With(node.Name, plan.State!), node));
         var reboots = drain == DrainMode.None && Preflight.StopsEverything(policy, drain);
         plan = plan with
@@ -134,7 +148,10 @@ internal sealed class NodePlanner(
     private Fact<LocalWork> Local => field ??= FactReader.Try(() =>
     {
         var kernel = ports.Kernel.Read();
-        return new LocalWork(kernel, DueWork.Read(policy, kernel, ports));
+        var update = new KernelChange(kernel.Release, kernel.Release) { Update = new("", 0, HasPacemaker: true) };
+        return new LocalWork(
+            kernel,
+            purpose == PlanPurpose.Update ? [new() { NewKernel = update }] : DueWork.Read(policy, kernel, ports));
     });
 
     private static NodePlan WithTask(NodePlan plan, DueTask? task) => plan with
@@ -142,6 +159,7 @@ internal sealed class NodePlanner(
         Due = task?.Unusable is null ? task is not null : null,
         DuePatch = task?.Patch?.Name,
         NewKernel = task?.NewKernel?.To,
+        Update = task?.NewKernel?.Update?.Id,
     };
 
     // If the run would do none of the tasks, the plan is that of the first.
@@ -155,8 +173,9 @@ internal sealed class NodePlanner(
         });
         if (choice is not { Chosen: not null, Refused: [{ Task.NewKernel: { } reboot }] })
             return plans[0];
+        var what = reboot.Update is null ? $"no reboot into {reboot.To}" : "no update";
         var ofReboot = plans[0].Refused.Select(issue =>
-            issue with { Why = $"no reboot into {reboot.To}: {issue.Why}", Severity = Severity.Warning });
+            issue with { Why = $"{what}: {issue.Why}", Severity = Severity.Warning });
         return plans[1] with { Warnings = [.. ofReboot, .. plans[1].Warnings] };
     }
 
@@ -179,7 +198,7 @@ internal sealed class NodePlanner(
     {
         var state = NodeState.Parse(node.State);
         List<Issue> issues = [];
-        if (state.ActionRequired && state.IsDue is null && !_isRehearsal)
+        if (state.ActionRequired && state.IsDue is null && !_isNewRequest)
             issues.Add(PublishedWork.WithRemedy(Catalogue.PlanActionRequired.With(plan.Name, plan.State!), node));
         else if (plan.Due is null && !_isRehearsal)
             issues.Add(Catalogue.PlanUnknown.With(plan.Name, plan.State ?? "it does not publish its state"));

@@ -11,6 +11,9 @@ internal enum PlanPurpose
     /// <summary>A rehearsal drains all nodes.</summary>
     Rehearsal,
 
+    /// <summary>"update" is about to request an update, which drains and reboots all nodes.</summary>
+    Update,
+
     /// <summary>"check" only needs the issues, so no rollout is simulated.</summary>
     Check,
 }
@@ -96,6 +99,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             Refused = NodePlanner.AtLevel(GateLevel.Refuse, policy.Levels(policy.Drain), issues.Select(remedies.Fit)),
             Warnings = NodePlanner.AtLevel(GateLevel.Warn, policy.Levels(policy.Drain), issues),
             Nodes = PlanNodes(planner, nodes, view),
+            Update = planner.Update is { } update ? UpdateStatus.Of(update) : null,
             Notes = [.. Notes(wanted is not null, policy, view, planner)],
         };
         return PlanSummary.Complete(AddRollout(report, planner, policy, remedies));
@@ -241,6 +245,8 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
     {
         if (!isStarted)
             yield return "the agent is not started on this node. No run begins here until it is";
+        if (planner.Update is { IsRefused: false })
+            yield return UpdateOffer.NoEarlyReturn;
         if (policy.HealthCheck is { } check)
             yield return $"{check} was not run. A run does that";
         if (Parameters.IsPackage(policy.Patch))

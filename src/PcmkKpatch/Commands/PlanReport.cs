@@ -57,6 +57,9 @@ internal sealed record PlanReport
     /// <summary>Whether the reboot of each node into a newer kernel can wait.</summary>
     public IReadOnlyList<RebootStatus> Reboots { get; init; } = [];
 
+    /// <summary>The requested update, or null.</summary>
+    public UpdateStatus? Update { get; init; }
+
     /// <summary>What differs between the nodes.</summary>
     public IReadOnlyList<PlanDrift> Drifts { get; init; } = [];
 
@@ -137,6 +140,9 @@ internal sealed record NodePlan
 
     /// <summary>The newer kernel into which the node would be rebooted; null if that is not due or not known.</summary>
     public string? NewKernel { get; init; }
+
+    /// <summary>The id of the update that is due before that reboot, or null.</summary>
+    public string? Update { get; init; }
 
     /// <summary>What prevents a run on this node, but not on all nodes.</summary>
     public IReadOnlyList<Issue> Refused { get; init; } = [];

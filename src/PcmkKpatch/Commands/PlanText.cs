@@ -31,6 +31,8 @@ internal static class PlanText
     public static void PrintForecast(PlanReport report)
     {
         Print("Plan", report.Summary);
+        if (report.Update is { } update)
+            Print("Update", update.Summary);
         PrintIssues("Refused", report.Join(GateLevel.Refuse));
         PrintIssues("Warning", report.Join(GateLevel.Warn));
         PrintRollout(report);
@@ -100,6 +102,7 @@ internal static class PlanText
 
         var due = node.Due switch
         {
+            true when node.Update is not null => $"an update and a reboot into {node.NewKernel} are due",
             true when node.NewKernel is { } kernel => $"a reboot into {kernel} is due",
             true => $"{node.DuePatch ?? "a patch"} is due",
             false => "no patch is due",

@@ -60,8 +60,8 @@ internal sealed record PlanTrial(string Summary)
     // Only this node knows which patch is due. If none is, the others probably get the one that it has.
     private static TrialSubject? FindSubject(List<NodePlan> nodes)
     {
-        if (nodes.Find(node => node.NewKernel is not null) is { NewKernel: { } kernel })
-            return new(kernel, Patch: null);
+        if (nodes.Find(node => node.NewKernel is not null) is { NewKernel: { } kernel } rebooted)
+            return new(kernel, Patch: null) { Update = rebooted.Update };
         var isAnyDue = nodes.Exists(node => node.Due == true);
         if (!isAnyDue || nodes.Find(node => node.ReadNow) is not { Kernel: { } release } here)
             return null;

@@ -99,12 +99,8 @@ internal sealed class RehearseCommand(ICluster cluster, ITokenStore tokens, Func
             return Terminal.Refuse("the nodes' names are too long for one request. Rehearse one by one, with --node");
         var progress = json ? Console.Error : Console.Out;
         Announce(nodes, planned, progress);
-        if (!isConfirmed && !IsConfirmed(progress))
-        {
-            var howToBegin = Console.IsInputRedirected ? ". To begin without being asked, add --yes" : "";
-            return Terminal.Refuse($"not begun, and nothing was changed{howToBegin}");
-        }
-
+        if (!isConfirmed && !Confirmation.Ask(progress))
+            return Confirmation.RefuseWithout();
         if (other is not null)
             CibRehearsals.Delete(other);
         if (!CibRehearsals.Place(request))
@@ -133,7 +129,9 @@ internal sealed class RehearseCommand(ICluster cluster, ITokenStore tokens, Func
             Say($"this does not prevent the rehearsal: {hold.Why}");
         if (!planned.When.Now)
             Say($"this does not prevent the rehearsal: no real run may begin now ({planned.When.Summary})");
-        var due = planned.Nodes.Where(node => node.Due == true).Select(node => node.Name).ToList();
+        if (planned.Update is { } update)
+            Say($"{update.Summary}. The rehearsal tests its transaction, but installs nothing");
+        var due = planned.Nodes.Where(node => node is { Due: true, Update: null }).Select(node => node.Name).ToList();
         if (due.Count == 0)
             return;
         var when = tokens.Read() is null
@@ -148,17 +146,6 @@ internal sealed class RehearseCommand(ICluster cluster, ITokenStore tokens, Func
         [] => "No service is interrupted",
         var services => $"Interruptions: {string.Join(", ", services)}",
     };
-
-    // Reads the line from the terminal itself: .NET's Console.In would change the terminal's settings.
-    private static bool IsConfirmed(TextWriter progress)
-    {
-        if (Console.IsInputRedirected)
-            return false;
-        progress.Write("Begin? [y/N] ");
-        progress.Flush();
-        using var terminal = new StreamReader(Console.OpenStandardInput());
-        return terminal.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES";
-    }
 
     private int Follow(RehearsalRequest request, bool json)
     {

@@ -87,6 +87,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             Rehearsal = cluster.Rehearsal is { } request
                 ? RehearsalStatus.Of(request, view, query.Now)
                 : null,
+            Update = cluster.Update is { } update ? UpdateStatus.Of(update) : null,
             LastRollout = LastRolloutStatus.Of(cluster.Histories),
         };
     }

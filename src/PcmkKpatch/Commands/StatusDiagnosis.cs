@@ -30,8 +30,8 @@ internal sealed class StatusDiagnosis(StatusQuery query)
 
     public Advice Explain() =>
         AboutOutage() ?? AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
-            ?? query.FindStoredProblems().FirstOrDefault() ?? AboutThisNode() ?? AboutOtherNodes() ?? AboutQuarantine()
-            ?? AboutBlockedNode() ?? AboutPostponedRun() ?? Idle();
+            ?? query.FindStoredProblems().FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
+            ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutBlockedNode() ?? AboutPostponedRun() ?? Idle();
 
     // A parked node has a text of its own, which also says why it is parked.
     private Advice? AboutOutage()
@@ -63,6 +63,11 @@ internal sealed class StatusDiagnosis(StatusQuery query)
             : $"let the cluster manage it again: pcs resource manage {string.Join(' ', resources)}";
     }
 
+    private Advice? AboutRefusedUpdate() => query.Cluster.Update is { IsRefused: true } update
+        && Catalogue.UpdateRefused.With(update.RefusedBy, update.Reason) is var issue
+        ? new(issue.Why, issue.Remedy)
+        : null;
+
     private Advice Idle()
     {
         if (Agent is not null)
@@ -86,6 +91,7 @@ internal sealed class StatusDiagnosis(StatusQuery query)
         var due = View.Nodes.Where(node => NodeState.Parse(node.State).IsDue == true).Select(node => node.Name);
         // The state of a node does not say which of them.
         var what = query.Policy.Reboot == KernelReboot.No ? "a patch" : "a patch or a reboot";
+        what = query.Cluster.Update is { IsRefused: false } ? "an update" : what;
         return string.Join(", ", due) is { Length: > 0 } names ? $", and {what} is due on {names}" : "";
     }
 
@@ -294,8 +300,9 @@ internal sealed class StatusDiagnosis(StatusQuery query)
     {
         if (!token.IsReboot || holder is null or { Unclean: true })
             return null;
+        var doing = token.Use == TokenUse.Update ? "installing updates and rebooting" : "rebooting as part of its run";
         if (!query.TokenIsOld)
-            return new($"{token.Node} is rebooting as part of its run (since {token.Since})", null);
+            return new($"{token.Node} is {doing} (since {token.Since})", null);
         var overdue = TokenChecks.DescribeOverdue(token);
         return new(overdue.Why, overdue.Remedy);
     }

@@ -66,7 +66,7 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
 
     private IEnumerable<LiveLine> Notes()
     {
-        if (report.Dc is null || !report.Quorum)
+        if (!query.IsOutside && (report.Dc is null || !report.Quorum))
             yield return new("Cluster", $"DC {report.Dc ?? "none"}, {(report.Quorum ? "quorum" : "NO QUORUM")}");
         foreach (var hold in report.Holds)
             yield return new("Held", hold.ToString());
@@ -76,6 +76,8 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
             yield return new("Refused", $"{patch} is quarantined, so no node loads it");
         foreach (var warning in report.Warnings)
             yield return new("Warning", warning) { HasCommands = true };
+        if (report.Update is { } update)
+            yield return new("Update", update.Summary);
         if (report.Rehearsal is { } rehearsal)
             yield return new("Rehearse", rehearsal.ToString()) { HasCommands = true };
         foreach (var reboot in DescribeReboots(report.Reboots))

@@ -13,7 +13,14 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     public static Func<StatusQuery> Begin(IHost host)
     {
         var cluster = ClusterQuery.Begin(() => host.Node);
-        return () => Of(cluster(), LocalState.Read(), host.ReadPolicy());
+        return () =>
+        {
+            var answer = FactReader.Try(cluster);
+            var here = LocalState.Read();
+            if (answer.OrNull() is null && here.FindNodeOutside() is { } node)
+                return new StatusQuery(ClusterQuery.Without(node), here, Wanted: null) { IsOutside = true };
+            return Of(answer.OrNull() ?? cluster(), here, host.ReadPolicy());
+        };
     }
 
     /// <summary>If a service is down, this also asks why.</summary>
@@ -25,6 +32,9 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
 
     /// <summary>The services that are down because of a run; null if there are none.</summary>
     public Fact<RunOutage?> Outage { get; init; } = Fact.Known<RunOutage?>(null);
+
+    /// <summary>The cluster is stopped on this node for an update, so only its own files are known.</summary>
+    public bool IsOutside { get; private init; }
 
     /// <summary>The time by which ages and countdowns are shown.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
@@ -71,7 +81,7 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
             yield return new(issue.ToString(), issue.Remedy);
     }
 
-    public Advice Explain() => new StatusDiagnosis(this).Explain();
+    public Advice Explain() => IsOutside ? UpdateStatus.ExplainOutside(Here) : new StatusDiagnosis(this).Explain();
 }
 
 /// <summary>What this node's own files say. They can be read if the cluster is down, too.</summary>
@@ -88,6 +98,14 @@ internal sealed record LocalState(
 
     /// <summary>Why the record of a run that has ended cannot be read, or null.</summary>
     public string? UnreadableRun { get; init; }
+
+    /// <summary>The name of this node, if an update explains why its cluster is stopped. Otherwise null.</summary>
+    public string? FindNodeOutside()
+    {
+        if (Journal.Run is { Update: not null, Phase: >= Phase.Leave } run)
+            return run.Node;
+        return File.Exists(Paths.Updating) ? Environment.MachineName : null;
+    }
 
     public static LocalState Read()
     {
@@ -146,11 +164,44 @@ internal sealed record ClusterQuery(
                 InOurStandby = records.InOurStandby,
                 Quarantines = records.Quarantines,
                 Unreadable = records.Unreadable,
+                Update = records.Update,
                 Policy = configured.OrNull()?.Policy.OrNull(),
                 AgentIssue = FindAgentIssue(configured, view),
             };
         };
     }
+
+    /// <summary>All that a node knows whose cluster is stopped.</summary>
+    public static ClusterQuery Without(string node)
+    {
+        var self = new NodeView
+        {
+            Name = node,
+            IsMember = true,
+            Online = false,
+            Standby = true,
+            Maintenance = false,
+            Pending = false,
+            Unclean = false,
+        };
+        var view = new ClusterView
+        {
+            LocalNode = node,
+            Dc = null,
+            QuorumByCib = false,
+            QuorumByMembership = false,
+            Maintenance = false,
+            StopAllResources = false,
+            IsDcIdle = false,
+            Nodes = [self],
+            Resources = [],
+        };
+        var stored = CibOnDisk.Read();
+        return new(view, stored.Token, Rehearsal: null, Holds: [], Histories: []) { Update = stored.Update };
+    }
+
+    /// <summary>The requested update, or null.</summary>
+    public UpdateRequest? Update { get; init; }
 
     /// <summary>The nodes in the standby of a run.</summary>
     public IReadOnlyList<string> InOurStandby { get; init; } = [];

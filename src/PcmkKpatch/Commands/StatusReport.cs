@@ -51,6 +51,9 @@ internal sealed record StatusReport
     /// <summary>The requested rehearsal, or null.</summary>
     public required RehearsalStatus? Rehearsal { get; init; }
 
+    /// <summary>The requested update, or null.</summary>
+    public UpdateStatus? Update { get; init; }
+
     /// <summary>The last rollout with at least one run that has ended, or null.</summary>
     public required LastRolloutStatus? LastRollout { get; init; }
 }

@@ -127,6 +127,8 @@ internal static class ReportPage
         var stopped = run.Stopped.Select(name => Row(Html.Name(name), "stopped", Returned(run, name)));
         var others = run.ReturnDownSeconds.Keys.Except(run.Moved.Select(move => move.Resource)).Except(run.Stopped)
             .Select(name => Row(Html.Name(name), "–", Returned(run, name)));
+        var packages = (run.Packages ?? []).Select(change =>
+            Row(Html.Name(change.Name), Html.Text(change.From ?? "–"), Html.Text(change.To ?? "removed")));
         var drained = $"Resources that moved or stopped because of the drain {of}";
         return $"""
             <h4>{Html.Name(run.Node)}: {Coloured(run.Outcome, run.Word)}</h4>
@@ -139,7 +141,9 @@ internal static class ReportPage
             {Fact("Began", TimeText.Utc(run.Began))}
             {Fact("Ended", run.IsOpen ? NotYet : TimeText.Utc(run.Ended))}
             {Fact("Took", ReportWords.Took(run) + away)}
+            {Fact("Updated", ReportWords.Packages(run) is { } updated ? Html.Text(updated) : null)}
             </dl>
+            {Table($"Packages {of}", ["Package", "Before", "After"], packages)}
             {Table($"Phases {of}", ["Phase", "Began", "Took"], phases)}
             {Table(drained, ["Resource", "During the drain", "At the end"], moved.Concat(stopped).Concat(others))}
             {Evidence(run.Evidence)}

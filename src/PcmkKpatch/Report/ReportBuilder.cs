@@ -119,7 +119,7 @@ internal sealed class ReportBuilder(
             StartedBy = rollout.StartedBy,
             Patches = rollout.Patches,
             Nodes = [.. rollout.LastOfEach.Select(last => Node(rollout, last))],
-            Runs = [.. rollout.Runs.Select(ReportedRun.Of)],
+            Runs = [.. rollout.Runs.Select(run => ReportedRun.Of(run) with { Packages = FindPackages(run) })],
         };
     }
 
@@ -152,6 +152,9 @@ internal sealed class ReportBuilder(
         where service is not null
         group down.Time by service! into times
         select (times.Key, times.Max());
+
+    private IReadOnlyList<PackageChange>? FindPackages(PastRun run) =>
+        run.Record?.Update is { IsInstalled: true } update ? known.ReadPackages(update.Id) : null;
 
     private RolledPatch Patch(PastRollout rollout, RolledPatch patch)
     {

@@ -62,6 +62,9 @@ internal static class ReportText
         line("  Waited", run.WaitedSeconds is { } waited ? $"{ReportWords.Time(waited)} for its turn" : null);
         line("  Began", TimeText.Utc(run.Began) + (run.IsOpen ? "" : $", ended {TimeText.Utc(run.Ended)}"));
         line("  Phases", List(run.Phases.Select(phase => $"{phase.Name} {ReportWords.Time(phase.Seconds)}")));
+        line("  Updated", ReportWords.Packages(run));
+        foreach (var change in (run.Packages ?? []).Select(change => $"{change.Name} {change.DescribeVersions()}"))
+            text.Write($"{"",-Indent}{PlainText.Clean(change, Terminal.LongestLine)}\n");
         line("  Moved", List(run.Moved.Select(move => ReportWords.Moved(run, move))));
         line("  Stopped", List(run.Stopped));
         if (run.Moved.Count + run.Stopped.Count > 0)
@@ -143,6 +146,15 @@ internal static class ReportWords
         var away = run.AwaySeconds is { } seconds ? $", away for {Time(seconds)}" : "";
         return $"{run.Word}; took {Took(run)}{away}";
     }
+
+    /// <summary>How many packages the run has updated, and where they are listed; null if it was no update.</summary>
+    public static string? Packages(ReportedRun run) => run.PackageCount switch
+    {
+        null => null,
+        { } count when run is { Packages: null, IsWhole: false } =>
+            $"{PackageUpdate.Count(count)}; for the list, run on {run.Node}: pcmk-kpatch report {run.Id}",
+        { } count => PackageUpdate.Count(count),
+    };
 
     /// <summary>How often runs were postponed in a row; null if this was not, or is the first one.</summary>
     public static string? Postponed(ReportedRun run) =>

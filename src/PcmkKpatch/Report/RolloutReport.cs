@@ -188,6 +188,12 @@ internal sealed record ReportedRun
 
     public string? Package { get; init; }
 
+    /// <summary>How many packages it has updated; null if it was no update, or has not installed them all.</summary>
+    public int? PackageCount { get; init; }
+
+    /// <summary>These packages, with their old and new versions; null if only its node knows them.</summary>
+    public IReadOnlyList<PackageChange>? Packages { get; init; }
+
     /// <summary>The live patches that were active before.</summary>
     public required IReadOnlyList<string> From { get; init; }
 
@@ -239,6 +245,7 @@ internal sealed record ReportedRun
         Build = run.Summary.Build,
         Kernel = run.Summary.Kernel,
         Package = run.Summary.Package,
+        PackageCount = run.Summary.Updated,
         From = run.Summary.From,
         TimesPostponed = run.Summary.TimesPostponed,
         Phases = [.. run.Phases.Select(phase => new ReportedPhase(

@@ -31,7 +31,8 @@ public sealed class PatchSupplyTests
         var issue = Check(s_nextMinor).Single();
 
         Assert.That(issue.Id, Is.EqualTo("kernel.patches-ended"));
-        Assert.That(issue.Command, Is.EqualTo(Catalogue.InstallKernel(OfNextMinor)));
+        Assert.That(issue.Command, Is.EqualTo("pcmk-kpatch update"));
+        Assert.That(issue.Remedy, Does.EndWith(Catalogue.InstallKernel(OfNextMinor)));
         Assert.That(issue.Why, Does.Contain("EUS").And.EndWith(OfNextMinor));
     }
 
@@ -56,7 +57,8 @@ public sealed class PatchSupplyTests
         var issue = Check(Offers with { Patches = [Patch(other, 1, age)] }).Single();
 
         Assert.That(issue.Id, Is.EqualTo("kernel.no-patches"));
-        Assert.That(issue.Command, Is.EqualTo(isNamed ? Catalogue.InstallKernel(other) : null));
+        Assert.That(issue.Command, Is.EqualTo("pcmk-kpatch update"));
+        Assert.That(issue.Remedy.EndsWith(Catalogue.InstallKernel(other)), Is.EqualTo(isNamed));
     }
 
     [Test]

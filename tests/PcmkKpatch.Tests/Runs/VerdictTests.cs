@@ -20,6 +20,7 @@ public sealed class VerdictTests
     [TestCase(Verdict.TakenAway, true, false)]
     [TestCase(Verdict.Rebooted, false, false)]
     [TestCase(Verdict.RebootFailed, true, false)]
+    [TestCase(Verdict.UpdateFailed, true, false)]
     [TestCase(Verdict.Aborted, true, false)]
     [TestCase(Verdict.JournalLost, true, false)]
     [TestCase(Verdict.Rehearsed, false, false)]
@@ -29,5 +30,5 @@ public sealed class VerdictTests
         Assert.That((verdict.Halts(), verdict.DelaysNextRun()), Is.EqualTo((halts, delays)));
 
     [Test]
-    public void every_verdict_is_tested() => Assert.That(Enum.GetValues<Verdict>(), Has.Length.EqualTo(21));
+    public void every_verdict_is_tested() => Assert.That(Enum.GetValues<Verdict>(), Has.Length.EqualTo(22));
 }

@@ -47,6 +47,9 @@ internal sealed record CibConfiguration
     /// <summary>The text of the requested rehearsal, or null.</summary>
     public string? Rehearsal { get; init; }
 
+    /// <summary>The requested update, or null.</summary>
+    public UpdateRequest? Update { get; init; }
+
     /// <summary>Resources with target-role=Stopped.</summary>
     public ImmutableHashSet<string> Disabled { get; init; } = [];
 
@@ -108,11 +111,16 @@ internal sealed class Cib
 
     public RehearsalRequest? ParsedRequest { get; private set; }
 
+    public UpdateRequest? ParsedUpdate => _configuration.Update;
+
     /// <summary>What the agent and a waiting worker read of it.</summary>
     public StoredCib Stored => _stored ??= new(
         Token is null ? null : ParsedToken,
         ParsedRequest,
-        [.. _configuration.Standby.Where(node => node.Value == Standby.OurValue).Select(node => node.Key)]);
+        [.. _configuration.Standby.Where(node => node.Value == Standby.OurValue).Select(node => node.Key)])
+    {
+        Update = ParsedUpdate,
+    };
 
     /// <summary>The patches that no node loads.</summary>
     public IEnumerable<Quarantine> Quarantines =>

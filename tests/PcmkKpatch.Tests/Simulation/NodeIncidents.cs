@@ -55,7 +55,7 @@ internal static class NodeIncidents
         string[] tools =
         [
             "Cluster.", "Attributes.", "Token.", "Forecast.", "Health.", "Packages.", "Probation.", "Journal.Write",
-            "Publisher.", "Quarantines.",
+            "Publisher.", "Quarantines.", "Update", "Software.",
         ];
         call.Node.FailingTool = (tools[random.Next(tools.Length)], world.Now + random.Seconds(5, 150));
     }

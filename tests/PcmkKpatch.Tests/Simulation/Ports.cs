@@ -27,8 +27,9 @@ internal sealed partial class SimPorts(World world, SimNode node)
     /// <summary>No call fails, and none is counted.</summary>
     public bool IsReliable { get; init; }
 
-    public NodePorts All =>
-        new(this, this, this, this, this, this, this, this, this, this, this, this, this, this, this, this);
+    public NodePorts All => new(
+        this, this, this, this, this, this, this, this, this, this,
+        this, this, this, this, this, this, this, this, this);
 
     public static NodePorts Of(World world, SimNode node) => new SimPorts(world, node).All;
 
@@ -278,7 +279,10 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     // systemd also starts each of these units.
     ClusterStart IHost.ReadClusterStart(IReadOnlyList<string> units) =>
-        new(Fact.Known(!node.ClusterDisabledAtBoot), Fact.Known("default"), Fact.Known(false), Fact.Known(units));
+        new(Fact.Known(!node.ClusterDisabledAtBoot), Fact.Known("default"), Fact.Known(false), Fact.Known(units))
+        {
+            MissingModules = Fact.Known(Packages.FindMissingModules()),
+        };
 
     Issue? IHost.FindInhibitor() =>
         node.IsChangingPackages ? Catalogue.RebootInhibited.With(node.Name, "dnf") : null;

@@ -7,6 +7,8 @@ internal sealed class SimAdmin(World world)
 {
     private int _rehearsals, _mounts;
 
+    public SimUpdates Updates { get; } = new(world);
+
     /// <summary>The builds that "release" has quarantined.</summary>
     public HashSet<string> Suspected { get; } = [];
 

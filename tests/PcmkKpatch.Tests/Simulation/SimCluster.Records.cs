@@ -23,6 +23,20 @@ internal sealed partial class SimCluster
         BumpCibVersion(node);
     }
 
+    /// <summary>The request goes through its text, as in the real CIB.</summary>
+    public bool SwapUpdate(SimNode node, UpdateRequest? from, UpdateRequest? to)
+    {
+        var partition = BeginWrite(node, "cibadmin");
+        _oldCopies.Remove(node);
+        if (partition.Cib.ParsedUpdate != from)
+            return false;
+        _world.Laws.UpdateChanges(node, from!, to);
+        _world.Trace.Note(_world.Now, "cib", "update:", to?.Text ?? "deleted");
+        var stored = to is null ? null : UpdateRequest.Parse(to.Text);
+        Write(partition, cib => cib.Configuration = cib.Configuration with { Update = stored });
+        return true;
+    }
+
     /// <summary>The node forgets a crash of its own.</summary>
     public void Clear(SimNode node, Quarantine crash)
     {

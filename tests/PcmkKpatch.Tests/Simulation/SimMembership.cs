@@ -32,8 +32,9 @@ internal sealed class SimMembership(World world, SimCluster cluster)
     /// <summary>The node starts the cluster software.</summary>
     public void Join(SimNode node)
     {
-        if (node.Partition is not null)
+        if (node.Partition is not null || node.Packages.IsClusterBlocked)
             return;
+        world.Laws.Joining(node);
         var mine = node.CibOnDisk ?? new Cib();
         var partition = cluster.Partitions.FirstOrDefault(p => SameSide(p.Members[0], node)) ?? new Partition(mine);
         KeepHighestEpoch(partition, mine);
@@ -343,7 +344,7 @@ internal sealed class SimMembership(World world, SimCluster cluster)
         node.PatchesBeforeRestart = node.PatchAttribute;
         node.StateAttribute = node.PatchAttribute = node.RehearsedAttribute = null;
         node.HasLostAttributes = false;
-        node.TrialMessage = "";
+        node.TrialMessage = node.Packages.List = "";
         partition.Members.Remove(node);
         partition.Gone = partition.Members.Count == 0;
     }

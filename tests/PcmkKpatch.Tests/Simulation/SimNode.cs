@@ -19,6 +19,7 @@ internal sealed class SimNode
         Kernel = new SimKernel(world, this);
         Worker = new SimWorker(world, this);
         Agent = new SimAgent(world, this);
+        Packages = new SimPackages(world, this);
     }
 
     public string Name { get; }
@@ -37,6 +38,8 @@ internal sealed class SimNode
     public SimDisk Disk { get; } = new();
 
     public SimKernel Kernel { get; private set; }
+
+    public SimPackages Packages { get; }
 
     public LoadOutcome NextLoad { get; set; }
 
@@ -152,6 +155,12 @@ internal sealed class SimNode
     public Action? AfterStop { get; set; }
 
     public bool IsStopping => AfterStop is not null;
+
+    /// <summary>systemd has a job for the cluster software.</summary>
+    public bool IsStarting { get; set; }
+
+    /// <summary>The job that stops it never ends.</summary>
+    public bool StopHangs { get; set; }
 
     /// <summary>A stop failed here, so the DC must fence the node.</summary>
     public bool StopFailed { get; set; }
@@ -274,7 +283,7 @@ internal sealed class SimNode
         Running.Clear();
         MountedByHand.Clear();
         SharedNotMounted = false;
-        SawAll = false;
+        SawAll = IsStarting = false;
         _world.Trace.Note(_world.Now, Name, "boots:", BootId);
         _world.Laws.Boots(this);
         if (NewerKernelPanics && Kernel.Running == SimKernel.NewerRelease)
@@ -325,7 +334,8 @@ internal sealed class SimNode
             || (_world.Policy.Reboot == KernelReboot.Needed
                 && RebootAnswer is not (null or Core.Checks.RebootAnswer.Wait)));
 
-    public bool IsAnythingDue() => PatchIsDue() || IsRebootDue();
+    public bool IsAnythingDue() =>
+        PatchIsDue() || IsRebootDue() || CibSeenOnDisk?.ParsedUpdate?.IsOpenOn(Name) == true;
 
     public bool HasShared => Running.ContainsKey(SimResources.FileSystem) && !SharedNotMounted;
 

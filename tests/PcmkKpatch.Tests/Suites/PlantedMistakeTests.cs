@@ -251,6 +251,13 @@ public sealed partial class PlantedMistakeTests
                 Forgets(phase),
                 story => story.World.Nodes.ForEach(n => n.Disk.Boot.DefaultKernel = SimKernel.NewerRelease),
                 Timing.Policy with { Reboot = KernelReboot.Yes });
+        else if (phase is Phase.Leave or Phase.Update or Phase.Repair or Phase.Join)
+            Caught(nameof(Ending), Forgets(phase), story =>
+            {
+                story.A.Packages.NextOutcome =
+                    phase == Phase.Join ? TransactionOutcome.FailsAtOnce : TransactionOutcome.Killed;
+                story.World.Admin.Updates.Place();
+            });
         else if (phase == Phase.Pause)
             Caught(nameof(Ending), Forgets(phase), policy: Timing.Policy with { Pause = TimeSpan.FromSeconds(5) });
         else if (phase == Phase.Reverse)

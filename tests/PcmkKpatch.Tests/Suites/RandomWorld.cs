@@ -63,7 +63,26 @@ internal static class RandomWorld
             world.Admin.RequireTicket("vip");
         if (more.Next(2) == 0)
             world.Nodes.ForEach(node => DrawFormerPatch(node, more));
+        if (more.Next(4) == 0 && world.Nodes.Count < 32)
+            DrawUpdate(world, more);
         return world;
+    }
+
+    // An administrator requests an update, and may withdraw it.
+    private static void DrawUpdate(World world, Random random)
+    {
+        var hasNewKernel = random.Next(3) != 0 || world.Nodes[0].Disk.Boot.DefaultKernel == SimKernel.NewerRelease;
+        if (hasNewKernel && random.Next(2) == 0)
+            world.Admin.Updates.OfferNewKernel();
+        foreach (var node in world.Nodes)
+        {
+            node.Packages.NextOutcome = random.Next(4) == 0 ? Any<TransactionOutcome>(random) : default;
+            node.Disk.Boot.CanTryOnce &= random.Next(4) != 0;
+        }
+
+        world.Admin.Updates.Place(hasNewKernel ? SimKernel.NewerRelease : SimKernel.Release);
+        if (random.Next(6) == 0)
+            world.After(random.Seconds(1, 60), world.Admin.Updates.Cancel);
     }
 
     // The node has an earlier patch in force. The package of the next one has removed its file.

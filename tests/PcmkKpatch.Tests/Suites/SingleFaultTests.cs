@@ -75,6 +75,14 @@ public sealed class SingleFaultTests
             new WorldOptions { Policy = Timing.Policy with { Reboot = KernelReboot.Yes } },
             prepare: node => node.Disk.Boot.DefaultKernel = SimKernel.NewerRelease);
 
+    [Test]
+    public void any_fault_at_any_port_call_of_an_update([Values] TransactionOutcome outcome) =>
+        Sweep(2, LoadOutcome.Accept, s_allFaults, prepare: node => node.Packages.NextOutcome = outcome, begin: Update);
+
+    [Test]
+    public void any_fault_at_any_port_call_of_an_update_of_three_nodes_with_the_same_kernel() =>
+        Sweep(3, LoadOutcome.Accept, s_allFaults, begin: admin => admin.Updates.Place(SimKernel.Release));
+
     [TestCase(LoadOutcome.Accept)]
     [TestCase(LoadOutcome.Warn)]
     public void any_fault_at_any_port_call_without_a_drain(LoadOutcome outcome) =>
@@ -82,11 +90,11 @@ public sealed class SingleFaultTests
 
     [Test]
     public void any_fault_at_any_port_call_of_a_rehearsal_without_a_patch() =>
-        Sweep(3, LoadOutcome.Accept, s_allFaults, prepare: node => node.Disk.Installed = null, isRehearsal: true);
+        Sweep(3, LoadOutcome.Accept, s_allFaults, prepare: node => node.Disk.Installed = null, begin: Rehearse);
 
     [Test]
     public void any_fault_at_any_port_call_of_a_rehearsal_and_the_rollout_after_it() =>
-        Sweep(2, LoadOutcome.Accept, [Fault.CrashAfter, Fault.FailAfter, Fault.PowerOffAfter], isRehearsal: true);
+        Sweep(2, LoadOutcome.Accept, [Fault.CrashAfter, Fault.FailAfter, Fault.PowerOffAfter], begin: Rehearse);
 
     [Test]
     public void any_fault_at_any_port_call_of_a_rehearsal_without_a_drain() =>
@@ -96,7 +104,7 @@ public sealed class SingleFaultTests
             [Fault.CrashAfter, Fault.FailAfter, Fault.PowerOffAfter],
             new WorldOptions { Policy = Timing.Policy with { Drain = DrainMode.None } },
             prepare: node => node.Disk.Installed = null,
-            isRehearsal: true);
+            begin: Rehearse);
 
     [TestCase(LoadOutcome.Accept)]
     [TestCase(LoadOutcome.Refuse)]
@@ -109,14 +117,14 @@ public sealed class SingleFaultTests
     {
         var options = new WorldOptions { Nodes = 2, Policy = Parameters.Defaults with { Patch = Timing.Policy.Patch } };
         var count = new Statistics();
-        var whole = Play(options, outcome, count, prepare: null, isRehearsal: false);
+        var whole = Play(options, outcome, count, prepare: null, begin: null);
         foreach (var index in Calls(whole, (int)outcome))
         {
             Statistics.AddFaultPoint();
             var faults = new Once((_, at) => at.Index == index, BreakDownTheOther);
             try
             {
-                Play(options with { Faults = faults }, outcome, count, prepare: null, isRehearsal: false);
+                Play(options with { Faults = faults }, outcome, count, prepare: null, begin: null);
             }
             // Any other error must name the port call, too.
             catch (Exception e)
@@ -127,6 +135,14 @@ public sealed class SingleFaultTests
 
         count.Print(
             $"2 nodes with default parameters, {outcome}, its peer breaks down at {Share(whole)} calls");
+    }
+
+    private static void Rehearse(SimAdmin admin) => admin.Rehearse();
+
+    private static void Update(SimAdmin admin)
+    {
+        admin.Updates.OfferNewKernel();
+        admin.Updates.Place();
     }
 
     // It is repaired after an hour.
@@ -149,11 +165,11 @@ public sealed class SingleFaultTests
         Fault[] faults,
         WorldOptions? options = null,
         Action<SimNode>? prepare = null,
-        bool isRehearsal = false)
+        Action<SimAdmin>? begin = null)
     {
         options = (options ?? new WorldOptions()) with { Nodes = nodes };
         var count = new Statistics();
-        var whole = Play(options, outcome, count, prepare, isRehearsal);
+        var whole = Play(options, outcome, count, prepare, begin);
         foreach (var fault in faults)
         {
             foreach (var call in Calls(whole, (int)fault + (int)outcome))
@@ -161,7 +177,7 @@ public sealed class SingleFaultTests
                 Statistics.AddFaultPoint();
                 try
                 {
-                    Play(options with { Faults = new FaultsAt((call, fault)) }, outcome, count, prepare, isRehearsal);
+                    Play(options with { Faults = new FaultsAt((call, fault)) }, outcome, count, prepare, begin);
                 }
                 catch (Exception e)
                 {
@@ -180,13 +196,12 @@ public sealed class SingleFaultTests
 
     // Returns the number of port calls until the runs have ended.
     private static int Play(
-        WorldOptions options, LoadOutcome outcome, Statistics count, Action<SimNode>? prepare, bool isRehearsal)
+        WorldOptions options, LoadOutcome outcome, Statistics count, Action<SimNode>? prepare, Action<SimAdmin>? begin)
     {
         var world = new World(options);
         world.Nodes.ForEach(node => node.NextLoad = outcome);
         world.Nodes.ForEach(node => prepare?.Invoke(node));
-        if (isRehearsal)
-            world.Admin.Rehearse();
+        begin?.Invoke(world.Admin);
         Ending.Require(world);
         var calls = world.PortCalls;
         Ending.RequirePatchedWithHelp(world);

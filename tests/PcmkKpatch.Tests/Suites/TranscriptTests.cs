@@ -20,6 +20,9 @@ public sealed class TranscriptTests
             _ => { });
 
     [Test]
+    public void two_nodes_are_updated() => Play(UpdateTests.Requested(new WorldOptions { Nodes = 2 }), _ => { });
+
+    [Test]
     public void a_drain_is_too_slow() => Play(Story.PatchingA(), story =>
     {
         story.World.Cluster.Resources.WillNotStop.Add("db");

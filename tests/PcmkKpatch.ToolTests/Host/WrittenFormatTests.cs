@@ -40,6 +40,12 @@ internal sealed class WrittenFormatTests
         },
     };
 
+    private static readonly Run s_update = s_run with
+    {
+        NewKernel = new("6.0", "6.1") { Update = new("u1", 12, HasPacemaker: true) { IsInstalled = true } },
+        Trial = s_run.Trial! with { Subject = s_subject with { Update = "u1" } },
+    };
+
     private static readonly RehearsalOutcome s_rehearsed =
         RehearsalOutcome.Of(s_run with { Rehearsal = new() { Id = "r1", Warnings = [Odd, "second"] } })!;
 
@@ -69,17 +75,27 @@ internal sealed class WrittenFormatTests
         [$"probation-{PatchProbation.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PatchProbation),
         [$"fallback-{Fallback.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Fallback),
         ["package-1"] = () => JsonShape.Describe(Records.Default.PackageAnswer),
-        ["trial-notes-1"] = () => JsonShape.Describe(Records.Default.TrialNotes),
+        ["trial-notes-2"] = () => JsonShape.Describe(Records.Default.TrialNotes),
         ["journal-1"] = WriteJournal,
         ["first-seen-1"] = () => [s_seen.Lines.TrimEnd()],
-        ["token-1"] = WriteTokens,
+        ["token-2"] = WriteTokens,
         ["hold-1"] = () => [Hold.Of("n1", s_now, Odd, "anna").Text, Hold.Of(null, null, "", null).Text],
         ["rehearsal-1"] = () => [RehearsalRequest.Of("r1", ["n1", "n2"], Odd, s_now).Text],
         ["history-1"] = () => [NodeHistory.Text("n1", [s_run, Runs.Full])],
+        ["history-2"] = () => [NodeHistory.Text("n1", [s_update])],
+        [$"packages-{PreparedUpdate.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PreparedUpdate),
+        ["update-1"] = WriteUpdates,
+        ["kpatch-update-1"] = () =>
+        [
+            UpdateList.Text(new("u1")
+            {
+                Changes = [new("a++", "noarch", "1-1", "1:2~b-1"), new("b", "x86_64", null, "1:2~b-1")],
+            }),
+        ],
         [$"summaries-{NodeSummaries.KnownFormat}"] = WriteSummaries,
         ["quarantine-1"] = () => [new Quarantine("n1", Boot, "kpatch_1", "abcdef", s_now).Text, Quarantine.Cleared],
         ["names-2"] = WriteNames,
-        ["kpatch-state-1"] = WriteStates,
+        ["kpatch-state-2"] = WriteStates,
         ["kpatch-since-1"] = () => [s_seen.Text],
         ["kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
         ["kpatch-reboot-2"] = () =>
@@ -117,7 +133,7 @@ internal sealed class WrittenFormatTests
     [Test]
     public void the_examples_have_a_value_in_each_member()
     {
-        object[] examples = [RunSummary.Of(s_run), s_run.DrainRecord!, s_rehearsed, s_reboot];
+        object[] examples = [RunSummary.Of(s_update), s_run.DrainRecord!, s_rehearsed, s_reboot];
 
         var empty =
             from example in examples
@@ -177,6 +193,13 @@ internal sealed class WrittenFormatTests
         return [.. Words<TokenState>(), .. tokens.Select(token => token.Text), released];
     }
 
+    private static IEnumerable<string> WriteUpdates()
+    {
+        var request = new UpdateRequest { Id = "u1", Kernel = "6.2", Nodes = ["n1", "n2"], By = Odd, Since = s_now };
+        var half = (request with { IsSecurityOnly = true }).WithReady("n1").WithReady("n2").WithDone("n1")!;
+        return [request.Text, half.Text, half.WithRefusal("n2", Odd).Text];
+    }
+
     private static IEnumerable<string> WriteNames()
     {
         var files = Constants(typeof(Paths))
@@ -187,6 +210,7 @@ internal sealed class WrittenFormatTests
             .. Constants(typeof(AttributeNames)),
             CibAdmin.TokenId,
             CibAdmin.RehearsalId,
+            CibUpdates.Id,
             CibAdmin.HoldName,
             CibAdmin.QuarantinePrefix,
             CibHistory.IdOf("node-1.ü"),

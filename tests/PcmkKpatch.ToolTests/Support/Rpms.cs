@@ -41,6 +41,19 @@ internal static class Rpms
     public static string KernelCore(string build, bool isNewer = false) =>
         Build("kernel-core", $"kernel_build={build}" + (isNewer ? "\0is_newer=1" : ""));
 
+    /// <summary>A package with a file, and with scriptlets that can be told to fail.</summary>
+    public static string Program(
+        string name, int version, string more = "%{nil}", int bytes = 1, string inPost = ":") =>
+        Build("program", $"program={name}\0program_version={version}\0more={more}\0bytes={bytes}\0in_post={inPost}");
+
+    /// <summary>The packages of a kernel that is installed beside others.</summary>
+    public static string[] Kernels(string build)
+    {
+        string Kernel(string name) =>
+            Build("program", $"program={name}\0program_version=5.14.0\0program_release={build}.el9_3\0is_kernel=1");
+        return [Kernel("kernel-core"), Kernel("kernel-modules-extra")];
+    }
+
     /// <summary>A package without files.</summary>
     public static string Other(string name, string version = "1", string more = "") =>
         Build("other", $"other={name}\0other_version={version}" + (more.Length > 0 ? $"\0more={more}" : ""));

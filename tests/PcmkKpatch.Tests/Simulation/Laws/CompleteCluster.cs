@@ -25,7 +25,13 @@ internal sealed class CompleteCluster(World world) : Law(world)
             Violated($"{node} loads without a DC since {node.Partition.WithoutDcSince}");
     }
 
-    public override void Rebooting(SimNode node) => Check(node, node.Partition, "reboots");
+    public override void Leaving(SimNode node) => Check(node, node.Partition, "leaves");
+
+    public override void Rebooting(SimNode node)
+    {
+        if (node.Disk.Journal?.Update is not { IsAway: true })
+            Check(node, node.Partition, "reboots");
+    }
 
     private void Check(SimNode node, Partition? partition, string does)
     {

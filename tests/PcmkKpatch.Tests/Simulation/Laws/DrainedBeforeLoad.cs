@@ -11,7 +11,7 @@ internal sealed class DrainedBeforeLoad(World world) : Law(world)
 
     public override void TickBegins(SimNode node)
     {
-        if (node.Disk.Journal?.Phase is Phase.Load or Phase.Reboot)
+        if (node.Disk.Journal?.Phase is Phase.Load or Phase.Leave or Phase.Reboot)
             _inTick[node] = default;
         else
             _inTick.Remove(node);
@@ -34,9 +34,11 @@ internal sealed class DrainedBeforeLoad(World world) : Law(world)
 
     public override void Loading(SimNode node, PatchModule module) => Check(node, "loads");
 
+    public override void Leaving(SimNode node) => Check(node, "leaves");
+
     public override void Rebooting(SimNode node)
     {
-        if (node.Disk.Journal?.Phase == Phase.Reboot)
+        if (node.Disk.Journal is { Phase: Phase.Reboot, Update: null })
             Check(node, "reboots");
     }
 

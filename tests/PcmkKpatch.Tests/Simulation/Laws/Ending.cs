@@ -57,6 +57,7 @@ internal static class Ending
             world.Nodes.ForEach(world.Admin.StandbyOff);
             foreach (var parked in world.Nodes.Where(n => n.Disk.Journal?.Phase == Phase.Parked))
                 world.Admin.ReturnToService(parked);
+            world.Admin.Updates.Help();
             world.Admin.Resume();
             Require(world);
             world.Nodes.ForEach(world.Admin.RepairKernel);
@@ -83,6 +84,9 @@ internal static class Ending
     public static string? FindUnfinished(World world)
     {
         var token = world.Cluster.TokenNow;
+        // Its update is incomplete, and it has told you. No other node begins while one is missing.
+        if (world.Nodes.Exists(node => node.Partition is null && node.Packages.IsWaitingForYou))
+            return null;
         foreach (var node in world.Nodes)
         {
             if (node.Partition is not { } partition || !node.Joined)
@@ -104,6 +108,8 @@ internal static class Ending
                 return $"the token is free, but {node} has not rehearsed: {node.Worker.LastMessage}";
             if (token is { State: TokenState.Free } && MayBePatched(world, node))
                 return $"the token is free, but {node} is not patched: {node.Worker.LastMessage}";
+            if (token is { State: TokenState.Free } && MayBeUpdated(world, node, partition))
+                return $"the token is free, but {node} is not updated: {node.Worker.LastMessage}";
         }
 
         // Last, because it takes the longest.
@@ -150,6 +156,11 @@ internal static class Ending
         node.Wanted is not null
         && partition.Cib.ParsedRequest is { } request
         && RehearsalNotes.IsWanted(request, node.Name, node.Disk.Rehearsed, world.MomentOn(node).Wall);
+
+    private static bool MayBeUpdated(World world, SimNode node, Partition partition) =>
+        partition.Cib.ParsedUpdate is { IsRefused: false } request && request.IsOpenOn(node.Name)
+        && world.Nodes.TrueForAll(other => other is { Wanted: not null, Disk.Quarantined.Count: 0 })
+        && !partition.Cib.Quarantines.Any() && node.Runtime.RequiredAction is null;
 
     // If a run waits for the administrator and says so, it may wait forever.
     private static bool MayBePatched(World world, SimNode node) =>

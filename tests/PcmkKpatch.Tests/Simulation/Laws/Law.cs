@@ -161,6 +161,26 @@ internal abstract class Law(World world)
     {
     }
 
+    /// <summary>The program stops the cluster on the node, for an update.</summary>
+    public virtual void Leaving(SimNode node)
+    {
+    }
+
+    /// <summary>dnf begins to change the packages of the node.</summary>
+    public virtual void Installing(SimNode node, PreparedUpdate update)
+    {
+    }
+
+    /// <summary>The cluster software starts on the node.</summary>
+    public virtual void Joining(SimNode node)
+    {
+    }
+
+    /// <summary>The program on this node changes the request for an update.</summary>
+    public virtual void UpdateChanges(SimNode node, UpdateRequest from, UpdateRequest? to)
+    {
+    }
+
     protected void Violated(string how) => throw new LawViolatedException(GetType().Name, how, World.Trace.ToString());
 
     /// <summary>True if the token in the node's partition names the run in the node's journal.</summary>

@@ -27,6 +27,7 @@ internal sealed class LawBook(World world)
         new StorageIsBack(world),
         new NoServiceDown(world),
         new NoDelayedServices(world),
+        new UpdatedOutside(world),
     ];
 
     public void CheckWorld()
@@ -116,6 +117,15 @@ internal sealed class LawBook(World world)
     public void AsksForPackages(SimNode node) => Each(law => law.AsksForPackages(node));
 
     public void Rebooting(SimNode node) => Each(law => law.Rebooting(node));
+
+    public void Leaving(SimNode node) => Each(law => law.Leaving(node));
+
+    public void Installing(SimNode node, PreparedUpdate update) => Each(law => law.Installing(node, update));
+
+    public void Joining(SimNode node) => Each(law => law.Joining(node));
+
+    public void UpdateChanges(SimNode node, UpdateRequest from, UpdateRequest? to) =>
+        Each(law => law.UpdateChanges(node, from, to));
 
     private void Each(Action<Law> tell)
     {

@@ -7,7 +7,7 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 /// </summary>
 internal sealed class OneNodeOnly(World world) : Law(world)
 {
-    // What a run has put on each node in its current boot: the name of a patch, or the release of a kernel.
+    // What a run has put on each node in its current boot: a patch, a kernel, or the id of an update.
     private readonly List<Change> _changes = [];
     private readonly Dictionary<(SimNode Node, string Subject, string Service), TimeSpan> _carriedSince = [];
     private readonly Dictionary<string, TimeSpan> _longestCarried = [];
@@ -24,8 +24,8 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     {
         if (node.Disk.Journal?.Phase is Phase.Gate or Phase.Drain or Phase.Trial)
             _decidedAt[node] = Min(World.Cluster.AsOf(node), _tickBegan[node]);
-        if (run is { Phase: Phase.Rejoin, NewKernel.To: var kernel } && node.Disk.Journal?.Phase != Phase.Rejoin)
-            _changes.Add(new(node, node.BootId, kernel, run, World.Now));
+        if (run.Phase == Phase.Rejoin && node.Disk.Journal?.Phase != Phase.Rejoin)
+            _changes.AddRange(SubjectsOf(run).Select(one => new Change(node, node.BootId, one, run, World.Now)));
     }
 
     public override void Loading(SimNode node, PatchModule module)
@@ -38,9 +38,18 @@ internal sealed class OneNodeOnly(World world) : Law(world)
 
     public override void Rebooting(SimNode node)
     {
-        if (node.Disk.Journal is { Phase: Phase.Reboot, NewKernel.To: var kernel } run)
-            Check(node, run, kernel);
+        if (node.Disk.Journal is { Phase: Phase.Reboot, Update: null })
+            Leaving(node);
     }
+
+    public override void Leaving(SimNode node)
+    {
+        foreach (var subject in SubjectsOf(node.Disk.Journal!))
+            Check(node, node.Disk.Journal!, subject);
+    }
+
+    private static IEnumerable<string> SubjectsOf(Run run) =>
+        new[] { run.NewKernel!.To == run.NewKernel.From ? null : run.NewKernel.To, run.Update?.Id }.OfType<string>();
 
     public override void TimePasses(TimeSpan until)
     {
@@ -92,6 +101,7 @@ internal sealed class OneNodeOnly(World world) : Law(world)
 
     // Some kernels keep a patch beneath a newer one. No service runs its code there, so that node cannot try it.
     private static bool Has(SimNode node, string subject) => node.PoweredOn && (node.Kernel.Running == subject
+        || (node.Packages.Completed is var (update, boot) && update == subject && boot < node.BootCount)
         || (node.Kernel.HasInForce(subject) && node.Kernel.View().InForce.Split(' ').Contains(subject)));
 
     private sealed record Change(SimNode Node, string Boot, string Subject, Run Run, TimeSpan At);

@@ -1,0 +1,98 @@
+using System.Globalization;
+
+namespace PcmkKpatch.Updates;
+
+/// <summary>
+/// The shell script that installs the downloaded packages. It needs nothing of pcmk-kpatch, which may be among them,
+/// and it prints straight to the disk, so nothing is lost if the node loses its power.
+/// </summary>
+internal static class TransactionScript
+{
+    private const int MostErrors = 3;
+
+    /// <summary>The scriptlets of a live patch would have it loaded at the next boot, without a probation.</summary>
+    public static IEnumerable<string[]> ToInstall(IReadOnlyList<string> files)
+    {
+        var isPatch = Rpm.ReadFiles(files).ToLookup(file => Rpm.IsLivePatch(file.Package.Name), file => file.Path);
+        return Commands(
+            (["dnf", .. DnfUpdate.FromFiles], isPatch[false]),
+            (["dnf", .. DnfUpdate.FromFiles, "--setopt=tsflags=noscripts"], isPatch[true]));
+    }
+
+    /// <summary>
+    /// After an interruption, dnf says "Nothing to do" if both versions of a package are installed, and "dnf remove
+    /// --duplicates" also removes what needs the old ones. rpm installs each file again, runs its scriptlets, and
+    /// removes the old version. The dependencies were tested for all files together.
+    /// </summary>
+    public static IEnumerable<string[]> ToRepair(IReadOnlyList<string> files, PreparedUpdate prepared)
+    {
+        string[] again = ["--replacepkgs", "--replacefiles", "--nodeps"];
+        var installed = Rpm.ReadInstalled().ToLookup(package => package.Name, StringComparer.Ordinal);
+        // A kernel is installed beside the others.
+        var beside = prepared.Changes.Where(change => change.From is null
+            && installed[change.Name].Any(other => other.Version != change.To))
+            .Select(change => change.Name).ToHashSet();
+        var all = Rpm.ReadFiles(files);
+        IEnumerable<string> Find(bool isPatch, bool isBeside) => all.Where(file =>
+            Rpm.IsLivePatch(file.Package.Name) == isPatch && beside.Contains(file.Package.Name) == isBeside)
+            .Select(file => file.Path);
+        return Commands(
+            (["rpm", "--upgrade", .. again], Find(isPatch: false, isBeside: false)),
+            (["rpm", "--install", .. again], Find(isPatch: false, isBeside: true)),
+            (["rpm", "--upgrade", "--noscripts", .. again], Find(isPatch: true, isBeside: false)));
+    }
+
+    /// <summary>The log exists before the first change, and the exit code only after all are on the disk.</summary>
+    public static string Text(UpdateFolder folder, string attempt, IEnumerable<string[]> commands)
+    {
+        var (log, exitCode) = (Quote(folder.LogOf(attempt)), Quote(folder.ExitCodeOf(attempt)));
+        var lines = commands.Select(command => string.Join(" \\\n    ", command.Select(Quote))).DefaultIfEmpty("true");
+        return $"""
+            # Written by pcmk-kpatch for pcmk-kpatch-update.service. It only runs once.
+            export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
+            set -o noclobber
+            exec >{log} 2>&1 </dev/null
+            sync --file-system {log} || exit
+            {string.Join(" &&\n", lines)}
+            code=$?
+            sync --file-system / /boot /etc /usr /var /var/lib/rpm
+            echo $code >{exitCode}
+            sync --file-system {exitCode}
+
+            """;
+    }
+
+    /// <summary>Reads what became of a script that does not run any more.</summary>
+    public static Transaction ReadResult(UpdateFolder folder, string attempt)
+    {
+        var log = folder.LogOf(attempt);
+        if (!File.Exists(log))
+            return new(TransactionState.NotStarted);
+        var text = Files.ReadIfThere(folder.ExitCodeOf(attempt), Files.ReadSmall);
+        // The shell reports a death by signal as 128 + signal.
+        if (!int.TryParse(text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out var code)
+            || code is > 128 and <= 128 + 64)
+            return new(TransactionState.Interrupted);
+        if (!FactReader.Try(() => FindErrors(File.ReadLines(log), code)).IsKnown(out var errors, out var unknown))
+            throw new ToolFailedException(log, null, unknown);
+        return new(TransactionState.Ended, errors.Count == 0 ? null : $"{string.Join("; ", errors)} (see {log})");
+    }
+
+    // If a scriptlet fails after its package was installed, dnf and rpm exit with 0.
+    private static List<string> FindErrors(IEnumerable<string> log, int exitCode)
+    {
+        static bool IsOfScriptlet(string line) => line.Contains("scriptlet failed", StringComparison.Ordinal)
+            || (line.StartsWith("Error in ", StringComparison.Ordinal)
+                && line.Contains(" scriptlet in rpm package ", StringComparison.Ordinal));
+        bool IsError(string line) => IsOfScriptlet(line)
+            || (exitCode != 0 && line.StartsWith("error", StringComparison.OrdinalIgnoreCase));
+        var errors = log.Select(line => line.Trim()).Where(IsError)
+            .Select(line => PlainText.Clean(line, 200)).Take(MostErrors).ToList();
+        return errors.Count == 0 && exitCode != 0 ? [$"exit code {exitCode}"] : errors;
+    }
+
+    private static IEnumerable<string[]> Commands(params (string[] Start, IEnumerable<string> Files)[] commands) =>
+        commands.Where(one => one.Files.Any()).Select(one => (string[])[.. one.Start, .. one.Files]);
+
+    private static string Quote(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}

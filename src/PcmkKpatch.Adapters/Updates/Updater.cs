@@ -1,0 +1,61 @@
+using System.Text;
+
+namespace PcmkKpatch.Updates;
+
+/// <summary>The systemd units and the files with which this node downloads and installs an update.</summary>
+internal sealed class Updater : IUpdater
+{
+    public const string PreparationUnit = "pcmk-kpatch-prepare.service";
+    private const string TransactionUnit = "pcmk-kpatch-update.service";
+
+    private readonly UpdateFolder _folder = new(Paths.Updates);
+
+    public bool HasDownloads() => Directory.Exists(Paths.Downloads);
+
+    public bool IsPreparing() => SystemdUnits.MayRun(PreparationUnit);
+
+    public void Prepare()
+    {
+        DeleteDownloads();
+        RootOnly.CreateFolder(Paths.Downloads);
+        SystemdRun.StartPreparation(PreparationUnit);
+    }
+
+    public PreparedUpdate? ReadPrepared(string id) => _folder.Read(id);
+
+    public void DeleteDownloads()
+    {
+        if (IsPreparing())
+            Tool.Run("systemctl", ["stop", PreparationUnit], TimeSpan.FromMinutes(2));
+        if (HasDownloads() && Attempt.Run(() => Directory.Delete(Paths.Downloads, recursive: true)) is { } failure)
+            throw new ToolFailedException(Paths.Downloads, null, failure);
+    }
+
+    public IReadOnlyList<InstalledPackage> ReadInstalled() => Rpm.ReadInstalled();
+
+    public Fact<IReadOnlyList<PackageChange>> Test() =>
+        FactReader.Try(() => new DnfUpdate().Test(ListFiles(Paths.Downloads)));
+
+    public static IReadOnlyList<string> ListFiles(string folder) =>
+        Directory.Exists(folder) ? [.. Directory.GetFiles(folder, "*.rpm").Order(StringComparer.Ordinal)] : [];
+
+    public void StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair)
+    {
+        var files = ListFiles(Paths.Downloads);
+        var commands = isRepair ? TransactionScript.ToRepair(files, prepared) : TransactionScript.ToInstall(files);
+        var script = TransactionScript.Text(_folder, attempt, commands);
+        Files.WriteDurably(Paths.Transaction, Encoding.UTF8.GetBytes(script));
+        Files.Delete(Paths.Repair);
+        ClusterSoftware.ClearBanners();
+        Tool.Run("systemctl", ["start", TransactionUnit]);
+    }
+
+    public Transaction ReadTransaction(string attempt)
+    {
+        // In this order, because the files are only complete when the unit has ended.
+        var isRunning = SystemdUnits.ReadJob(TransactionUnit) is not null || SystemdUnits.MayRun(TransactionUnit);
+        return isRunning ? new(TransactionState.Running) : TransactionScript.ReadResult(_folder, attempt);
+    }
+
+    public bool IsRepairRequested() => File.Exists(Paths.Repair);
+}

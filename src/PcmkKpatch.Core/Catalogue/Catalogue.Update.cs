@@ -1,0 +1,73 @@
+namespace PcmkKpatch.Core;
+
+/// <summary>The issues of "pcmk-kpatch update".</summary>
+public static partial class Catalogue
+{
+    private const string RequestAgain = "request the update again: pcmk-kpatch update --cancel; pcmk-kpatch update";
+
+    private const string RepairUpdate = "on that node, fix the cause. Then install the packages once more, and let the "
+        + "run continue: pcmk-kpatch update --repair";
+
+    public static readonly IssueKind UpdateNoDnf = new(
+        "update.no-dnf",
+        "{node} cannot be updated, because {reason}",
+        "update its packages in another way. With reboot=yes, pcmk-kpatch then reboots into a new kernel");
+
+    public static readonly IssueKind UpdateOlderNode = new(
+        "update.older-node",
+        "{node} has pcmk-kpatch {version}, which cannot install updates",
+        "first upgrade pcmk-kpatch on {node}");
+
+    public static readonly IssueKind UpdatePreparing = new(
+        "update.preparing",
+        "the nodes download and compare the packages of the update",
+        "wait. To withdraw the update: pcmk-kpatch update --cancel")
+    { IsNormal = true, EndsForAllNodes = true };
+
+    public static readonly IssueKind UpdateRefused = new(
+        "update.refused",
+        "the update has ended on {node}, before its drain: {reason}",
+        "fix that, and request it again: pcmk-kpatch update. Or withdraw it: pcmk-kpatch update --cancel")
+    { ActionRequired = true };
+
+    public static readonly IssueKind UpdateDiffers = new(
+        "update.differs",
+        "{other} would install {package} {version}, but {node} would have {own}",
+        "give all nodes the same repositories, exclusions and version locks");
+
+    public static readonly IssueKind UpdateLost = new(
+        "update.lost", "the packages that {node} has downloaded are gone", RequestAgain);
+
+    public static readonly IssueKind UpdateImpossible = new(
+        "update.impossible",
+        "the update cannot be installed on {node}: {reason}",
+        "fix that. The node tries again by itself");
+
+    public static readonly IssueKind UpdateChanged = new(
+        "update.changed", "{packages} changed on {node} after the download, or the download is gone", RequestAgain);
+
+    public static readonly IssueKind UpdateMissing = new(
+        "update.missing", "the RPM database lacks {packages}", RepairUpdate);
+
+    public static readonly IssueKind UpdateDoubled = new(
+        "update.doubled", "the RPM database has both the old and the new version of {packages}", RepairUpdate);
+
+    public static readonly IssueKind UpdateIncomplete = new(
+        "update.incomplete",
+        "{node} stays out of the cluster, because its update is incomplete: {reason}",
+        "on {node}, fix the cause. Then install the packages once more, and let the run continue: pcmk-kpatch update "
+            + "--repair. Only if you have repaired them by hand, run there instead: pcmk-kpatch abort");
+
+    public static readonly IssueKind UpdateNotJoined = new(
+        "update.not-joined",
+        "{node} cannot join the cluster after this: {reason}",
+        "on {node}, see: journalctl -u corosync -u pacemaker. If its Pacemaker is too old for the other nodes, install "
+            + "the packages once more: pcmk-kpatch update --repair. Or fix the cause, and run: pcs cluster start");
+
+    public static readonly IssueKind TokenUpdate = new(
+        "token.update",
+        "{node} has left the cluster to install updates, and has not returned since {since}",
+        "log in there, or look at its console, and run: pcmk-kpatch status. Do not reset it while dnf is running. If "
+            + "it will never come back: pcmk-kpatch release")
+    { ActionRequired = true };
+}

@@ -1,0 +1,78 @@
+namespace PcmkKpatch.Core.Ports;
+
+/// <summary>How the nodes talk about an update of their packages.</summary>
+public interface IUpdates
+{
+    /// <summary>The requested update. Null if there is none.</summary>
+    UpdateRequest? Read();
+
+    /// <summary>Replaces the request in one atomic step. Null stands for no request.</summary>
+    /// <returns>False if the cluster had another one than <paramref name="from"/>. Then nothing was changed.</returns>
+    bool Swap(UpdateRequest? from, UpdateRequest? to);
+
+    /// <summary>The <see cref="UpdateList"/> of that node. Empty if it has published none since it joined.</summary>
+    string ReadList(string node);
+
+    /// <summary>Replaces the list of this node. An empty text deletes it.</summary>
+    void PublishList(string text);
+}
+
+/// <summary>
+/// Downloads and installs the packages of an update on this node. Both happen in systemd units of their own, so they
+/// continue if the worker is killed.
+/// </summary>
+public interface IUpdater
+{
+    /// <summary>The folder for the packages exists.</summary>
+    bool HasDownloads();
+
+    bool IsPreparing();
+
+    /// <summary>Deletes earlier downloads. Then it begins to download and test the request, and returns.</summary>
+    void Prepare();
+
+    /// <summary>Null if nothing was begun for that request. Until all is ready, it has a problem.</summary>
+    PreparedUpdate? ReadPrepared(string id);
+
+    /// <summary>Ends a preparation, and deletes the downloads.</summary>
+    void DeleteDownloads();
+
+    /// <summary>Reads the RPM database.</summary>
+    IReadOnlyList<InstalledPackage> ReadInstalled();
+
+    /// <summary>Tests the transaction with the downloaded files, and the room on the disks. Changes nothing.</summary>
+    /// <returns>What it would do, or why it is impossible.</returns>
+    Fact<IReadOnlyList<PackageChange>> Test();
+
+    /// <summary>Starts the transaction, and returns. Nothing ever kills it.</summary>
+    /// <param name="attempt">Its name. No attempt runs twice.</param>
+    /// <param name="prepared">The packages.</param>
+    /// <param name="isRepair">Installs all of them once more, whatever the RPM database says.</param>
+    void StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair);
+
+    Transaction ReadTransaction(string attempt);
+
+    /// <summary>You have typed "update --repair", and no transaction was started since.</summary>
+    bool IsRepairRequested();
+}
+
+/// <summary>Corosync and Pacemaker on this node, while its packages are changed.</summary>
+public interface IClusterSoftware
+{
+    ClusterState ReadState();
+
+    /// <summary>They cannot be started, not even at boot.</summary>
+    bool IsBlocked();
+
+    /// <summary>Blocks them, requests their orderly stop, and returns.</summary>
+    void BlockAndStop();
+
+    /// <summary>They start again at the next boot.</summary>
+    void Unblock();
+
+    /// <summary>Unblocks them, requests their start, and returns.</summary>
+    void UnblockAndStart();
+
+    /// <summary>Shows why they stay blocked, on the console and at each login. Does not throw.</summary>
+    void Explain(string text);
+}

@@ -1,0 +1,204 @@
+namespace PcmkKpatch.Core.Rollout;
+
+/// <summary>
+/// The phases that install updates on a drained node: leave and update. If that fails: repair and join. Red Hat demands
+/// that the cluster is stopped on a node while its packages change. So from then on, the run can neither read its token
+/// nor return its node early. It only goes forward.
+/// </summary>
+public sealed partial class NodeRun
+{
+    private static readonly TimeSpan s_startTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_longTransaction = TimeSpan.FromHours(1);
+
+    // Null if the gate may continue.
+    private StepResult? TestUpdate(Run run)
+    {
+        if (run.Update is not { IsTested: false } update)
+            return null;
+        return UpdateChecks.CheckTransaction(ports.Updater, update.Id, run.Node) is { } issue
+            ? Refuse(run, issue)
+            : GoTo(run.With(update with { IsTested = true }), Phase.Gate);
+    }
+
+    // Everything is checked again before each request, because the worker may have been killed after the last one.
+    private StepResult Leave(Run run)
+    {
+        var state = run.Update!.IsAway ? ports.Software.ReadState() : ClusterState.Running;
+        if (state == ClusterState.Running)
+            return TryUnlessEnded(run, StopCluster);
+        if (state == ClusterState.InBetween && IsOverdue(run))
+            return Fail(run, Verdict.UpdateFailed, $"the cluster did not stop on {run.Node}, so nothing was installed");
+        ports.Software.BlockAndStop();
+        return state == ClusterState.Stopped ? GoToNext(run) : WaitForStop(run);
+    }
+
+    private StepResult StopCluster(Run run, ClusterView view)
+    {
+        var kernel = ports.Kernel.Read();
+        if (CheckBeforeChange(run, kernel, view) is { } issue)
+            return IsOverdue(run) ? Refuse(run, issue) : StepResult.Wait(run, s_poll, issue.Why);
+        if (FindWhyNoRebootIsDue(run, kernel) is { } why)
+            return Fail(run, Verdict.Refused, why);
+        if (!SetRebootToken(run, isRebooting: true))
+            return StepResult.Wait(run, s_readBack, "publishing that this node is about to leave the cluster");
+        if (!run.Update!.IsAway)
+            return StepResult.AtOnce(run.With(run.Update with { IsAway = true }));
+        ports.Cluster.BumpCibVersion();
+        ports.Software.BlockAndStop();
+        return WaitForStop(run);
+    }
+
+    private static StepResult WaitForStop(Run run) =>
+        StepResult.Wait(run, s_poll, $"stopping the cluster on {run.Node}");
+
+    // This phase has no time limit, because a transaction that is killed leaves the node half updated.
+    private StepResult InstallUpdate(Run run)
+    {
+        var attempt = $"{run.Id}-{run.Update!.Repairs}";
+        var transaction = ports.Updater.ReadTransaction(attempt);
+        var progress = $"installing {run.Update.Describe()}";
+        return transaction.State switch
+        {
+            TransactionState.NotStarted when Elapsed(run) <= s_startTimeout => StartTransaction(run, attempt),
+            TransactionState.NotStarted => VerifyUpdate(run, "dnf was not started"),
+            TransactionState.Running when Elapsed(run) <= s_longTransaction => StepResult.Wait(run, s_poll, progress),
+            TransactionState.Running => StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy(
+                $"{progress} takes more than an hour", "see what it waits for: systemctl status pcmk-kpatch-update")),
+            TransactionState.Interrupted => LeaveIncomplete(run, "the transaction was interrupted"),
+            TransactionState.Ended => VerifyUpdate(run, transaction.Error),
+        };
+    }
+
+    private StepResult StartTransaction(Run run, string attempt)
+    {
+        // Before a repair, corosync may run.
+        if (!ports.Software.IsBlocked() || ports.Software.ReadState() != ClusterState.Stopped)
+        {
+            ports.Software.BlockAndStop();
+            return WaitForStop(run);
+        }
+
+        ports.Updater.StartTransaction(attempt, ReadPrepared(run), isRepair: run.Update!.Repairs > 0);
+        return StepResult.Wait(run, s_poll, $"installing {run.Update.Describe()}");
+    }
+
+    private PreparedUpdate ReadPrepared(Run run) => ports.Updater.ReadPrepared(run.Update!.Id)
+        ?? throw new ToolFailedException("the list of packages", null, "it is gone");
+
+    // dnf exits with 0 after many failures, so only the RPM database counts (law 9).
+    private StepResult VerifyUpdate(Run run, string? error)
+    {
+        if (!Fact.Try(() => UpdateResult.Of(ReadPrepared(run), ports.Updater.ReadInstalled()))
+            .IsKnown(out var result, out var unknown))
+        {
+            run = run.Waiting(Now);
+            return run.TimeWaited(Now) > s_minute
+                ? LeaveIncomplete(run, $"it cannot be verified: {unknown}")
+                : StepResult.Wait(run, s_idlePoll, unknown);
+        }
+
+        if (result.Problem is { } problem)
+        {
+            // After an interruption, files may have changed although the database has not.
+            return result.IsUntouched && run.Update!.Repairs == 0
+                ? Fail(run, Verdict.UpdateFailed, $"nothing was installed on {run.Node}: {error ?? problem.Why}")
+                : LeaveIncomplete(run, error is null ? problem.ToString() : $"{problem}; {error}");
+        }
+
+        run = run.With(run.Update! with { IsInstalled = true });
+        if ((error ?? PrepareBootLoader(run.NewKernel!) ?? FindMissingModules(run)) is not { } failure)
+            return GoToNext(run with { NewKernel = WithRebootRequested(run.NewKernel!) });
+        KeepOldKernel(run);
+        return LeaveParked(run with { Verdict = Verdict.UpdateFailed, Reason = ParkedAdvice.AfterUpdate + failure });
+    }
+
+    // The kernel that was installed last has become the default, and it may be another one. Null if all is well.
+    private string? PrepareBootLoader(KernelChange planned)
+    {
+        var isKnown = ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _);
+        // Not every machine has a boot loader that we know. Phase rejoin checks the kernel anyway.
+        if (!isKnown && planned.To == planned.From)
+            return null;
+        // Each is asked twice, because a tool that fails once must not park the node.
+        string? Prepare() => ports.BootLoader.CheckFiles(planned.To)
+            ?? (next == planned.To ? null : ports.BootLoader.SetDefault(planned.To));
+        return Prepare() is null ? null : Prepare();
+    }
+
+    // The checks before the drain could not ask this, because the new kernel was not installed.
+    private string? FindMissingModules(Run run)
+    {
+        var levels = run.Policy.Levels(DrainMode.Standby, reboots: true);
+        return RebootSafety.CheckClusterStart(ports.Host.ReadClusterStart([]), run.Node)
+            .FirstOrDefault(issue => issue.Id == Catalogue.RebootModulesMissing.Id
+                && levels.LevelOf(issue) == GateLevel.Refuse)?.ToString();
+    }
+
+    // The new kernel may have no initramfs. If this fails, the old one can still be chosen at the console.
+    private void KeepOldKernel(Run run) => _ = ports.BootLoader.SetDefault(run.NewKernel!.From);
+
+    // The reboot has nothing to check any more, unless you have started the cluster since.
+    private StepResult RebootAfterUpdate(Run run)
+    {
+        if (ports.Software.ReadState() != ClusterState.Stopped)
+            return TryUnlessEnded(run, Reboot);
+        var inhibitor = ports.Host.FindInhibitor();
+        var late = $"{run.Node} did not reboot within {Seconds(s_rebootTimeout)}";
+        if (IsOverdue(run))
+            return EndReboot(run, inhibitor?.ToString() ?? late);
+        if (inhibitor is not null)
+            return StepResult.Wait(run, s_idlePoll, inhibitor.Why);
+        ports.Software.Unblock();
+        return RequestReboot(run);
+    }
+
+    private StepResult LeaveIncomplete(Run run, string reason)
+    {
+        KeepOldKernel(run);
+        ports.Host.ClearAbort();
+        return GoTo(run with { Verdict = Verdict.UpdateFailed, Reason = reason }, Phase.Repair);
+    }
+
+    // Half of Pacemaker may be new. If it crashed, the node would be fenced, so it does not even join in standby.
+    private StepResult WaitForRepair(Run run)
+    {
+        if (ports.Updater.IsRepairRequested())
+            return BeginRepair(run);
+        if (ports.Host.IsAbortRequested())
+            return ReturnToService(run with { Reason = $"{run.Reason}; then {Stops.DescribeAbort()}" });
+        if (!ports.Software.IsBlocked())
+            return LeaveParked(run with { Reason = ParkedAdvice.AfterUpdate + run.Reason });
+        var issue = Catalogue.UpdateIncomplete.With(run.Node, run.Reason);
+        var text = NodeState.JoinRemedy(issue.ToString(), issue.Remedy);
+        ports.Software.Explain(text);
+        return StepResult.WaitForYou(run, s_idlePoll, text);
+    }
+
+    private StepResult BeginRepair(Run run)
+    {
+        var update = run.Update! with { IsAway = true, MustPark = false, Repairs = run.Update.Repairs + 1 };
+        return GoTo(run.With(update) with { Verdict = Verdict.Undecided, Reason = "" }, Phase.Update);
+    }
+
+    // The cluster is only started once: if the DC refuses this node, each try would disturb the others.
+    private StepResult Join(Run run)
+    {
+        if (run.Update!.IsAway)
+            return StartCluster(run);
+        var view = Fact.Try(() => ports.Cluster.Read(asksDc: false)).OrNull();
+        if (view is { QuorumByMembership: true, Local: { Online: true, Pending: false } })
+            return run.Update.MustPark ? LeaveParked(run) : GoToNext(run);
+        if (ports.Updater.IsRepairRequested() && ports.Software.ReadState() != ClusterState.Running)
+            return BeginRepair(run);
+        if (Elapsed(run) <= run.Policy.ConfirmTimeout)
+            return StepResult.Wait(run, s_idlePoll, $"waiting until {run.Node} has joined the cluster");
+        var issue = Catalogue.UpdateNotJoined.With(run.Node, run.Reason);
+        return StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy));
+    }
+
+    private StepResult StartCluster(Run run)
+    {
+        ports.Software.UnblockAndStart();
+        return StepResult.AtOnce(run.With(run.Update! with { IsAway = false }));
+    }
+}

@@ -1,0 +1,107 @@
+using System.Text.Json.Serialization;
+
+namespace PcmkKpatch.Core.Runs;
+
+/// <summary>What an update does to one package.</summary>
+/// <param name="Name">The package.</param>
+/// <param name="Architecture">Its architecture.</param>
+/// <param name="From">The version that goes away. Null if the package is new, or is installed beside others.</param>
+/// <param name="To">The version that comes. Null if the package is removed.</param>
+public sealed record PackageChange(string Name, string Architecture, string? From, string? To)
+{
+    [JsonIgnore]
+    public InstalledPackage? Old => From is null ? null : new(Name, From, Architecture);
+
+    [JsonIgnore]
+    public InstalledPackage? New => To is null ? null : new(Name, To, Architecture);
+
+    public string DescribeVersions() => (From, To) switch
+    {
+        (null, _) => $"{To} (new)",
+        (_, null) => $"{From} (removed)",
+        _ => $"{From} -> {To}",
+    };
+
+    public override string ToString() => $"{Name} {To ?? From}";
+}
+
+/// <summary>
+/// What a node has downloaded and tested for a request. It is kept after the update, because the report lists it.
+/// </summary>
+/// <param name="Id">The id of the request.</param>
+public sealed record PreparedUpdate(string Id)
+{
+    /// <summary>The only format that this version reads.</summary>
+    public const int KnownFormat = 1;
+
+    public int Format { get; init; } = KnownFormat;
+
+    public IReadOnlyList<PackageChange> Changes { get; init; } = [];
+
+    /// <summary>The live patch for the kernel of the request, if its package is among the changes.</summary>
+    public PatchModule? Patch { get; init; }
+
+    /// <summary>Why this node cannot take part. Null if it can.</summary>
+    public string? Problem { get; init; }
+}
+
+/// <summary>
+/// The packages that a run installs before its reboot, and how far it is. The list itself is not in the journal,
+/// because each step reads that, and it may have thousands of lines.
+/// </summary>
+/// <param name="Id">The id of the request.</param>
+/// <param name="Packages">How many packages change.</param>
+/// <param name="HasPacemaker">Pacemaker is among them.</param>
+public sealed record PackageUpdate(string Id, int Packages, bool HasPacemaker)
+{
+    /// <summary>The run has tested the transaction again, with the token.</summary>
+    public bool IsTested { get; init; }
+
+    /// <summary>The run has stopped the cluster on its node, or was about to, and has not started it again.</summary>
+    public bool IsAway { get; init; }
+
+    /// <summary>How often you have had the transaction repeated.</summary>
+    public int Repairs { get; init; }
+
+    /// <summary>The RPM database has all packages.</summary>
+    public bool IsInstalled { get; init; }
+
+    /// <summary>The node has booted with them, into the planned kernel.</summary>
+    public bool IsRebooted { get; init; }
+
+    /// <summary>The run has failed, and its node must stay in standby when it has joined again.</summary>
+    public bool MustPark { get; init; }
+
+    public static PackageUpdate Of(PreparedUpdate prepared) => new(
+        prepared.Id, prepared.Changes.Count, HasPacemaker: prepared.Changes.Any(change => change.Name == "pacemaker"));
+
+    public static string Count(int packages) => packages == 1 ? "1 package" : $"{packages} packages";
+
+    public string Describe() => Count(Packages);
+}
+
+/// <summary>How far dnf is with one attempt to install the packages.</summary>
+public enum TransactionState
+{
+    NotStarted,
+    Running,
+
+    /// <summary>It was killed, or the node lost its power. Files may be half written.</summary>
+    Interrupted,
+    Ended,
+}
+
+/// <summary>One attempt to install the packages.</summary>
+/// <param name="State">How far it is.</param>
+/// <param name="Error">What dnf or a scriptlet has reported. Null if all went well, or if it has not ended.</param>
+public sealed record Transaction(TransactionState State, string? Error = null);
+
+/// <summary>What corosync and Pacemaker do on this node.</summary>
+public enum ClusterState
+{
+    Running,
+
+    /// <summary>It is being started or stopped, or only corosync runs.</summary>
+    InBetween,
+    Stopped,
+}

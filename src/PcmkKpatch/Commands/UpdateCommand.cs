@@ -1,0 +1,142 @@
+namespace PcmkKpatch.Commands;
+
+/// <summary>
+/// pcmk-kpatch update: shows what an update would do, asks, and places the request in the CIB. The nodes do the rest
+/// by themselves. This command only stays until they have downloaded their packages, and agree on them.
+/// </summary>
+internal sealed class UpdateCommand(Services services, IUpdates updates)
+{
+    private const string HowToCancel = "To withdraw it: pcmk-kpatch update --cancel";
+    private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
+
+    public static Subcommand Define(Services services)
+    {
+        var security = Subcommand.Flag("--security", "Only security updates");
+        var yes = Subcommand.Flag("--yes", "Do not ask before it begins");
+        var cancel = Subcommand.Flag("--cancel", "Withdraw the request. A node that is installing finishes its run");
+        var repair = Subcommand.Flag("--repair", "Install the packages of this node once more, after that has failed");
+        var command = new Subcommand(
+            CommandGroup.Act, "update", "update the packages of all nodes, one node at a time",
+            [security, yes, cancel, repair],
+            parsed =>
+            {
+                var update = new UpdateCommand(services, new CibUpdates());
+                if (parsed.GetValue(cancel))
+                    return update.Cancel();
+                return parsed.GetValue(repair)
+                    ? UpdateRepair.Execute()
+                    : update.Begin(parsed.GetValue(security), parsed.GetValue(yes));
+            })
+        {
+            Description = "Shows which packages dnf would install, which kernel would run, and what fails over, and "
+                + "asks. Then all nodes download and test their packages. If they agree on the versions, each node is "
+                + "drained once, updated, rebooted, and gets its live patch. Windows and holds apply. Ctrl-C does not "
+                + "withdraw the request. Exit code 2 means that the update was refused.",
+            Example = "pcmk-kpatch update --security",
+        };
+        return command.Alone(cancel, security, yes, repair).Alone(repair, security, yes);
+    }
+
+    private int Begin(bool isSecurityOnly, bool isConfirmed)
+    {
+        if (DnfUpdate.FindObstacle() is { } obstacle)
+            return Refuse([Catalogue.UpdateNoDnf.With(services.Host.NameOfNode(), obstacle)]);
+        var earlier = updates.Read();
+        if (earlier is { IsRefused: false })
+            return Terminal.Refuse($"{UpdateStatus.Of(earlier).Summary}. {HowToCancel}");
+        var plan = PlanCommand.ReportOf(services, node: null, PlanPurpose.Update);
+        var offer = new UpdateOffer(plan, services.Cluster.Read(asksDc: false));
+        if (offer.FindObstacles() is { Count: > 0 } obstacles)
+            return Refuse(obstacles);
+
+        Terminal.Print("Asking dnf …");
+        var (dnf, running) = (new DnfUpdate(), services.Kernel.Read().Release);
+        var kernel = dnf.ChooseKernel(running, isSecurityOnly);
+        var withPatch = PrepareUpdateCommand.WantsPatch(services.Host.ReadPolicy());
+        offer.Print(dnf.Preview(running, kernel.Release, isSecurityOnly, withPatch), kernel.Describe(running));
+        if (!isConfirmed && !Confirmation.Ask(Console.Out))
+            return Confirmation.RefuseWithout();
+
+        var request = new UpdateRequest
+        {
+            Id = Guid.NewGuid().ToString("N")[..12],
+            IsSecurityOnly = isSecurityOnly,
+            Kernel = kernel.Release,
+            Nodes = offer.Nodes,
+            By = Caller.Name,
+            Since = DateTimeOffset.UtcNow,
+        };
+        if (!updates.Swap(earlier, request))
+            return Terminal.Refuse("another update has just been requested. See: pcmk-kpatch status");
+        Terminal.Print("It is requested, and continues after Ctrl-C. The nodes download their packages …");
+        return Follow(request, offer);
+    }
+
+    private int Follow(UpdateRequest placed, UpdateOffer offer)
+    {
+        for (var shown = new HashSet<string>(); ; Thread.Sleep(s_poll))
+        {
+            // This node may be the first one to leave the cluster.
+            if (!FactReader.Try(updates.Read).IsKnown(out var request, out var unknown))
+                return Terminal.Refuse($"{unknown}. The update continues. See: pcmk-kpatch status");
+            if (request?.Id != placed.Id)
+            {
+                Terminal.Print("The request is gone: no node had anything to do, or it was withdrawn");
+                return Exit.NothingToDo;
+            }
+
+            foreach (var node in request.Nodes.Where(node => !shown.Contains(node)))
+            {
+                if (UpdateList.Parse(updates.ReadList(node), request.Id) is { } packages && shown.Add(node))
+                    Terminal.Print($"{node} has downloaded and tested {PackageUpdate.Count(packages.Count)}");
+            }
+
+            if (request.IsRefused)
+                return Withdraw(request);
+            if (!request.IsAgreed)
+                continue;
+            Terminal.Print($"All nodes agree on the versions. The first run begins {offer.DescribeStart()}");
+            Terminal.Print($"To follow it: pcmk-kpatch status --watch. {HowToCancel}");
+            return Exit.NothingToDo;
+        }
+    }
+
+    // You have seen why, so no node has to remind you.
+    private int Withdraw(UpdateRequest refused)
+    {
+        _ = updates.Swap(refused, null);
+        var issue = Catalogue.UpdateRefused.With(refused.RefusedBy, refused.Reason);
+        return Refuse([issue with { Remedy = "fix that, and request it again: pcmk-kpatch update" }]);
+    }
+
+    private int Cancel()
+    {
+        // The nodes may change it at the same moment.
+        while (updates.Read() is { } request)
+        {
+            if (!updates.Swap(request, null))
+                continue;
+            Terminal.Print($"withdrawn: the update that {request.By} requested at {TimeText.Utc(request.Since)}");
+            if (request.Done.Count > 0)
+            {
+                Terminal.Print($"{string.Join(", ", request.Done)} had it already, so the nodes may differ now. To "
+                    + "update the others: pcmk-kpatch update");
+            }
+
+            if (services.Tokens.Read() is { State: TokenState.Held } token)
+                Terminal.Print($"{token.Node} ends its run by itself. If it is installing, it finishes that first");
+            return Exit.NothingToDo;
+        }
+
+        Terminal.Print("no update is requested");
+        return Exit.NothingToDo;
+    }
+
+    private static int Refuse(IReadOnlyList<Issue> issues)
+    {
+        Terminal.Print("Nothing was changed.");
+        foreach (var (head, text) in issues.SelectMany(issue => issue.Lines("Refused")))
+            TerminalText.WriteWrapped(Console.Out, head, text, indent: 9);
+        return Exit.ActionRequired;
+    }
+}

@@ -1,0 +1,80 @@
+namespace PcmkKpatch.Commands;
+
+/// <summary>What "update" shows before it asks: the packages, the kernel, and what the services do.</summary>
+internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
+{
+    /// <summary>Law 10 does not hold meanwhile.</summary>
+    public const string NoEarlyReturn =
+        "a node cannot return to service while it installs updates and reboots, even if "
+        + "a service then runs nowhere";
+
+    private const int Indent = 9;
+
+    // A run would wait for these, and so does the update.
+    private static readonly string[] s_passing = ["schedule.", "token.", "rehearsal.", "update."];
+
+    /// <summary>The nodes that take part, in their likely order.</summary>
+    public IReadOnlyList<string> Nodes { get; } =
+        [.. plan.Nodes.Where(node => node.NotPatched is null).Select(node => node.Name)];
+
+    /// <summary>What you must fix first.</summary>
+    public IReadOnlyList<Issue> FindObstacles()
+    {
+        var withAgent = view.FindNodesWithAgent();
+        List<Issue> issues =
+        [
+            .. Refusals.Where(issue => !IsPassing(issue)),
+            .. view.Nodes.Where(node => node is { IsMember: true, HasOlderVersion: true })
+                .Select(node => Catalogue.UpdateOlderNode.With(node.Name, NodeView.OlderVersion)),
+        ];
+        // The run of another node may have stopped it for a while.
+        var stopped = Nodes.Where(node => !withAgent.Contains(node) && !view.Node(node)!.Standby);
+        if (issues.Count == 0)
+            issues.AddRange(stopped.Select(node => Catalogue.UpdateNoDnf.With(node, "the agent is not started there")));
+        return issues;
+    }
+
+    // The plan does not know the new kernel, so it has checked the patch for the old one.
+    private IEnumerable<Issue> Refusals =>
+        plan.Join(GateLevel.Refuse).Where(issue => !issue.Id.StartsWith("patch.", StringComparison.Ordinal));
+
+    /// <param name="preview">What dnf would do on this node.</param>
+    /// <param name="kernel">Which kernel would run, and why.</param>
+    public void Print(UpdatePreview preview, string kernel)
+    {
+        var changes = preview.Changes;
+        var width = changes.Select(change => change.Name.Length).DefaultIfEmpty().Max();
+        foreach (var change in changes)
+            Terminal.Print($"  {change.Name.PadRight(width)}  {change.DescribeVersions()}");
+        var count = PackageUpdate.Count(changes.Count);
+        Write("Packages", changes.Count == 0
+            ? $"none on {view.LocalNode}. Other nodes may have some"
+            : $"{count} on {view.LocalNode}, {preview.Bytes / 1e6:0.#} MB. The other nodes must get the same versions");
+        if (preview.Skipped.Count > 0)
+            Write("Skipped", $"{string.Join(", ", preview.Skipped)}: the new version does not fit that kernel");
+        Write("Kernel", kernel);
+        Write("Order", $"{string.Join(", ", Nodes)} (likely). Each is drained once, updated and rebooted");
+        foreach (var node in plan.Nodes.Where(node => node.NotPatched is not null))
+            Write("Left out", $"{node.Name}: {node.NotPatched}");
+        Write("Expect", plan.Interruptions switch
+        {
+            null => "the services of each node move to other nodes, or stop",
+            [] => "no service is interrupted",
+            var services => $"interruptions: {string.Join(", ", services)}",
+        });
+        Write("When", DescribeStart());
+        Write("Note", NoEarlyReturn);
+    }
+
+    public string DescribeStart() => Refusals.FirstOrDefault(IsPassing) switch
+    {
+        null => plan.When.Summary,
+        { } issue when ScheduleChecks.IsOfTimetable(issue.Id) => plan.When.Summary,
+        { } issue => NodeState.JoinRemedy($"not yet, because {issue.Why}", issue.Remedy),
+    };
+
+    private static bool IsPassing(Issue issue) =>
+        s_passing.Any(family => issue.Id.StartsWith(family, StringComparison.Ordinal));
+
+    private static void Write(string head, string text) => TerminalText.WriteWrapped(Console.Out, head, text, Indent);
+}

@@ -1,0 +1,29 @@
+namespace PcmkKpatch.Commands;
+
+/// <summary>pcmk-kpatch update --repair: has the worker install the packages once more, and follows it.</summary>
+internal static class UpdateRepair
+{
+    public static int Execute()
+    {
+        if (OperatorRules.FindWhyNoRepair(ReadRun(), new ClusterSoftware().ReadState) is { } why)
+            return Terminal.Refuse(why);
+        var (since, repairs) = (DateTimeOffset.UtcNow, ReadRun()!.Update!.Repairs);
+        Files.WriteDurably(Paths.Repair, []);
+        Paths.Prepare();
+        if (!WorkerLock.IsHeld())
+            WorkerUnit.Start($"{Caller.Name}, with update --repair");
+        bool IsOver() => ReadRun() is not { Update: { } update } run
+            || (update.Repairs > repairs && run.Phase != Phase.Update);
+        WorkerFollower.UntilDone(since, timeout: null, IsOver, Console.Out);
+        if (ReadRun() is { Verdict: Verdict.Undecided } repaired)
+        {
+            Terminal.Print($"The packages are installed. {repaired.Node} reboots now, and then continues its run");
+            return Exit.NothingToDo;
+        }
+
+        Terminal.Print("The repair has failed. See what to do: pcmk-kpatch status");
+        return Exit.ActionRequired;
+    }
+
+    private static Run? ReadRun() => JournalFile.OfThisNode.Read().Run;
+}

@@ -1,0 +1,50 @@
+namespace PcmkKpatch.Tests.Simulation.Laws;
+
+/// <summary>
+/// Law 14. Packages only change on a node that is out of the cluster, and only after all nodes have theirs and agree on
+/// the versions. A node that is half updated neither joins nor reboots, unless an administrator says so. And law 9: a
+/// node only counts as updated if it has all packages, and has booted with them.
+/// </summary>
+internal sealed class UpdatedOutside(World world) : Law(world)
+{
+    private readonly HashSet<SimNode> _aborted = [];
+
+    public override void StandbyAsked(SimNode node, bool set)
+    {
+        if (!set || node.Disk.Journal?.Update is not { } update)
+            return;
+        var lists = World.Nodes.Select(other => other.Packages.Prepared.GetValueOrDefault(update.Id)).ToList();
+        if (lists.Exists(list => list is not { Problem: null }))
+            Violated($"{node} is drained before all nodes have their packages");
+        var versions = lists.SelectMany(list => list!.Changes).GroupBy(change => change.Name, change => change.To);
+        if (versions.FirstOrDefault(package => package.Distinct().Count() > 1) is { } differing)
+            Violated($"{node} is drained although the nodes differ in {differing.Key}");
+    }
+
+    public override void Installing(SimNode node, PreparedUpdate update)
+    {
+        _aborted.Remove(node);
+        if (node.Partition is not null || !node.Packages.IsClusterBlocked)
+            Violated($"{node} changes its packages while the cluster can run there");
+    }
+
+    public override void AbortRequested(SimNode node) => _aborted.Add(node);
+
+    public override void Joining(SimNode node) => CheckWhole(node, "joins");
+
+    public override void Rebooting(SimNode node) => CheckWhole(node, "is rebooted");
+
+    public override void UpdateChanges(SimNode node, UpdateRequest from, UpdateRequest? to)
+    {
+        if (to?.Done.Contains(node.Name) == false || node.Packages.Prepared[from.Id].Changes.Count == 0)
+            return;
+        if (node.Packages.Completed is not var (id, boot) || id != from.Id || boot == node.BootCount)
+            Violated($"{node} counts as updated, but has not booted with all packages");
+    }
+
+    private void CheckWhole(SimNode node, string does)
+    {
+        if (node.Packages.IsInstalling || (node.Packages.IsHalfUpdated && !_aborted.Contains(node)))
+            Violated($"{node} {does} while it is half updated");
+    }
+}

@@ -1,0 +1,85 @@
+namespace PcmkKpatch.Tests.Simulation;
+
+/// <summary>The ports for an update of the packages.</summary>
+internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
+{
+    private SimPackages Packages => node.Packages;
+
+    UpdateRequest? IUpdates.Read() => Call("Updates.Read", () => world.Cluster.CibOf(node).ParsedUpdate);
+
+    bool IUpdates.Swap(UpdateRequest? from, UpdateRequest? to) =>
+        Call("Updates.Swap", () => world.Cluster.SwapUpdate(node, from, to));
+
+    string IUpdates.ReadList(string name) => Call("Updates.ReadList", () =>
+        node.Partition?.Members.Find(member => member.Name == name)?.Packages.List ?? "");
+
+    void IUpdates.PublishList(string text) => Call("Updates.PublishList", () => Packages.List = node.Partition is null
+        ? throw new ToolFailedException("attrd_updater", 102, "no cluster on this node")
+        : text);
+
+    bool IUpdater.HasDownloads() => Packages.HasFolder;
+
+    bool IUpdater.IsPreparing() => Call("Updater.IsPreparing", () => Packages.IsPreparing);
+
+    void IUpdater.Prepare() => Call("Updater.Prepare", Packages.Prepare);
+
+    PreparedUpdate? IUpdater.ReadPrepared(string id) =>
+        Call("Updater.ReadPrepared", () => Packages.Prepared.GetValueOrDefault(id));
+
+    void IUpdater.DeleteDownloads() => Call("Updater.DeleteDownloads", Packages.DeleteDownloads);
+
+    IReadOnlyList<InstalledPackage> IUpdater.ReadInstalled() =>
+        Call<InstalledPackage[]>("Updater.ReadInstalled", () => [.. Packages.Installed]);
+
+    Fact<IReadOnlyList<PackageChange>> IUpdater.Test() => Words("Updater.Test", () => Packages.Obstacle) is { } why
+        ? Fact.Unknown<IReadOnlyList<PackageChange>>(why)
+        : Fact.Known(Packages.Test());
+
+    void IUpdater.StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair) =>
+        Call("Updater.StartTransaction", () => Packages.Start(attempt, prepared, isRepair));
+
+    Transaction IUpdater.ReadTransaction(string attempt) =>
+        Call("Updater.ReadTransaction", () => Packages.Read(attempt));
+
+    bool IUpdater.IsRepairRequested() => Packages.IsRepairRequested;
+
+    ClusterState IClusterSoftware.ReadState() => Call("Software.ReadState", () => node switch
+    {
+        { IsStopping: true } or { IsStarting: true } => ClusterState.InBetween,
+        { Partition: null } => ClusterState.Stopped,
+        _ => ClusterState.Running,
+    });
+
+    bool IClusterSoftware.IsBlocked() => Packages.IsClusterBlocked;
+
+    void IClusterSoftware.BlockAndStop() => Call("Software.BlockAndStop", () =>
+    {
+        if (node is { Partition: not null, IsStopping: false, Disk.Journal.Phase: Phase.Leave })
+            world.Laws.Leaving(node);
+        Packages.IsClusterBlocked = true;
+        if (node.StopHangs)
+            node.IsStarting = true;
+        else
+            world.Cluster.Membership.StopStack(node);
+    });
+
+    void IClusterSoftware.Unblock() => Call("Software.Unblock", () => Packages.IsClusterBlocked = false);
+
+    // systemd finishes a stop that is in progress first.
+    void IClusterSoftware.UnblockAndStart() => Call("Software.UnblockAndStart", () =>
+    {
+        (Packages.IsClusterBlocked, node.IsStarting) = (false, true);
+        void Start()
+        {
+            node.IsStarting = node.IsStopping;
+            if (node.IsStopping)
+                node.After(Timing.ClusterStart, Start);
+            else
+                world.Cluster.Membership.Join(node);
+        }
+
+        node.After(Timing.ClusterStart, Start);
+    });
+
+    void IClusterSoftware.Explain(string text) => Packages.Console = text;
+}

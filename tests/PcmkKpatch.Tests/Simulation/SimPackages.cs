@@ -1,0 +1,204 @@
+namespace PcmkKpatch.Tests.Simulation;
+
+/// <summary>What becomes of the next transaction on a node.</summary>
+public enum TransactionOutcome
+{
+    Complete,
+
+    /// <summary>dnf ends with an error before it has changed anything.</summary>
+    FailsAtOnce,
+
+    /// <summary>A %pre scriptlet fails. dnf installs the other packages, and ends with an error.</summary>
+    PreFails,
+
+    /// <summary>A %post scriptlet fails. dnf only prints that.</summary>
+    PostFails,
+
+    /// <summary>dnf leaves a package out without a word.</summary>
+    SkipsOne,
+
+    /// <summary>dnf leaves the old versions behind without a word.</summary>
+    LeavesOld,
+
+    /// <summary>dnf is killed after half of its time.</summary>
+    Killed,
+}
+
+/// <summary>The packages of a node, its repository, and the two units that download and install an update.</summary>
+internal sealed class SimPackages(World world, SimNode node)
+{
+    private static readonly TimeSpan s_download = TimeSpan.FromSeconds(3);
+    private readonly Dictionary<string, Transaction> _attempts = [];
+    private (int Boot, TimeSpan Until)? _preparation;
+    private (int Boot, string Attempt)? _running;
+
+    /// <summary>The RPM database.</summary>
+    public HashSet<InstalledPackage> Installed { get; } = [Package("app", "1"), Package("lib", "1")];
+
+    /// <summary>The newest version of each package in its repository.</summary>
+    public Dictionary<string, string> Offered { get; } = new() { ["app"] = "2", ["lib"] = "2" };
+
+    /// <summary>The live patch in its repository for the kernel of a request.</summary>
+    public PatchModule? OfferedPatch { get; set; }
+
+    public Dictionary<string, PreparedUpdate> Prepared { get; } = [];
+
+    public bool HasFolder { get; set; }
+
+    /// <summary>The files in that folder.</summary>
+    public IReadOnlyList<InstalledPackage> Downloaded { get; set; } = [];
+
+    /// <summary>Why the download and the test fail. Null if they do not.</summary>
+    public string? Obstacle { get; set; }
+
+    public TransactionOutcome NextOutcome { get; set; }
+
+    public TimeSpan TransactionTime { get; set; } = TimeSpan.FromSeconds(4);
+
+    /// <summary>systemd reports success, but the unit ends before it has done anything.</summary>
+    public bool UnitFails { get; set; }
+
+    /// <summary>The file that keeps the cluster from starting.</summary>
+    public bool IsClusterBlocked { get; set; }
+
+    public bool IsRepairRequested { get; set; }
+
+    /// <summary>A transaction has begun to change files, and none has completed since.</summary>
+    public bool IsHalfUpdated { get; set; }
+
+    /// <summary>The last update that was installed completely, and the boot in which that happened.</summary>
+    public (string Id, int Boot)? Completed { get; private set; }
+
+    /// <summary>The private attribute with the versions that it is about to install.</summary>
+    public string List { get; set; } = "";
+
+    /// <summary>What the console shows.</summary>
+    public string? Console { get; set; }
+
+    public bool IsPreparing => _preparation is var (boot, until) && boot == node.BootCount && world.Now < until;
+
+    /// <summary>The node is out of the cluster, and its worker has said that you must act.</summary>
+    /// <summary>A module that is in use, and that no other kernel has.</summary>
+    public string? ForeignModule { get; set; }
+
+    public MissingModules? FindMissingModules() =>
+        ForeignModule is { } module && node.Disk.Boot.NextKernel is { } next && next != SimKernel.Release
+            ? new(next, [module])
+            : null;
+
+    public bool IsWaitingForYou => node.Runtime.RequiredAction is not null && !IsRepairRequested
+        && !node.IsAbortRequested
+        && (node.Disk.Journal?.Phase is Phase.Repair or Phase.Join || (node.Disk.Journal is null && IsClusterBlocked));
+
+    public bool IsInstalling => node.PoweredOn && _running?.Boot == node.BootCount;
+
+    public static InstalledPackage Package(string name, string version) => new(name, version, "x86_64");
+
+    public void Prepare()
+    {
+        DeleteDownloads();
+        HasFolder = true;
+        if (node.Partition?.Cib.ParsedUpdate is not { } request || Prepared.ContainsKey(request.Id))
+            return;
+        Prepared[request.Id] = new PreparedUpdate(request.Id) { Problem = "the download was interrupted" };
+        var preparation = _preparation = (node.BootCount, world.Now + s_download);
+        node.After(s_download - Timing.Tick, () =>
+        {
+            if (_preparation == preparation)
+                Download(request);
+        });
+    }
+
+    public void DeleteDownloads() => (_preparation, HasFolder, Downloaded) = (null, false, []);
+
+    /// <summary>What dnf would do with the downloaded files. It also goes back to an older version.</summary>
+    public IReadOnlyList<PackageChange> Test() =>
+    [
+        .. Downloaded.Except(Installed).Select(file => new PackageChange(
+            file.Name, file.Architecture, file.Name == "kernel" ? null : Find(file.Name)?.Version, file.Version)),
+    ];
+
+    public void Start(string attempt, PreparedUpdate prepared, bool isRepair)
+    {
+        (IsRepairRequested, Console) = (false, null);
+        if (IsInstalling || _attempts.ContainsKey(attempt) || !IsClusterBlocked || UnitFails)
+            return;
+        world.Laws.Installing(node, prepared);
+        var (outcome, files) = (NextOutcome, isRepair ? Downloaded : [.. Downloaded.Except(Installed)]);
+        _attempts[attempt] = new(TransactionState.Interrupted);
+        _running = (node.BootCount, attempt);
+        if (outcome == TransactionOutcome.FailsAtOnce)
+        {
+            End(attempt, new(TransactionState.Ended, "Error: Transaction test error"));
+            return;
+        }
+
+        IsHalfUpdated = true;
+        var skipped = outcome is TransactionOutcome.PreFails or TransactionOutcome.SkipsOne ? 1 : 0;
+        List<InstalledPackage> arriving = [.. files.Skip(skipped)];
+        node.After(TransactionTime / 2, () => Unpack(attempt, arriving, prepared, outcome));
+        if (outcome != TransactionOutcome.Killed)
+            node.After(TransactionTime, () => Finish(attempt, arriving, prepared, outcome));
+    }
+
+    public Transaction Read(string attempt) => IsInstalling
+        ? new(TransactionState.Running)
+        : _attempts.GetValueOrDefault(attempt) ?? new(TransactionState.NotStarted);
+
+    private InstalledPackage? Find(string name) => Installed.FirstOrDefault(package => package.Name == name);
+
+    private void Download(UpdateRequest request)
+    {
+        var newer = Offered.Where(offer => Find(offer.Key) is { } old
+            && string.CompareOrdinal(offer.Value, old.Version) > 0);
+        List<InstalledPackage> files = [.. newer.Select(offer => Package(offer.Key, offer.Value))];
+        if (request.Kernel != node.Kernel.Running)
+            files.Add(Package("kernel", request.Kernel));
+        if (OfferedPatch is { } patch)
+            files.Add(Package("kpatch-patch", patch.Name));
+        Downloaded = [.. files.Except(Installed)];
+        var hasPatch = Downloaded.Any(file => file.Name == "kpatch-patch");
+        Prepared[request.Id] = Obstacle is null
+            ? new PreparedUpdate(request.Id) { Changes = Test(), Patch = hasPatch ? OfferedPatch : null }
+            : new PreparedUpdate(request.Id) { Problem = Obstacle };
+    }
+
+    // rpm first installs all new versions, and then removes the old ones.
+    private void Unpack(string attempt, List<InstalledPackage> files, PreparedUpdate update, TransactionOutcome outcome)
+    {
+        Installed.UnionWith(files);
+        if (files.Find(file => file.Name == "kernel") is { } kernel)
+            node.Disk.Boot.SetDefault(kernel.Version);
+        if (update.Patch is { } patch && files.Exists(file => file.Name == "kpatch-patch"))
+        {
+            if (patch.Release == SimKernel.Release)
+                node.Disk.Installed = patch with { Package = null };
+            else
+                node.Disk.InstalledForNewer = patch with { Package = null };
+        }
+
+        if (outcome == TransactionOutcome.Killed)
+            End(attempt, new(TransactionState.Interrupted));
+    }
+
+    private void Finish(string attempt, List<InstalledPackage> files, PreparedUpdate update, TransactionOutcome outcome)
+    {
+        if (outcome != TransactionOutcome.LeavesOld)
+        {
+            Installed.RemoveWhere(old =>
+                old.Name != "kernel" && files.Exists(file => file.Name == old.Name && file != old));
+        }
+
+        if (update.Changes.All(change => Installed.Contains(change.New!) && !Installed.Contains(change.Old!)))
+            (IsHalfUpdated, Completed) = (false, (update.Id, node.BootCount));
+        node.HasOldPacemaker = node.HasOldPacemaker && !Installed.Contains(Package("pacemaker", "2"));
+        var isError = outcome is TransactionOutcome.PreFails or TransactionOutcome.PostFails;
+        End(attempt, new(TransactionState.Ended, isError ? "Error in a scriptlet in rpm package app" : null));
+    }
+
+    private void End(string attempt, Transaction result)
+    {
+        world.Trace.Note(world.Now, node.Name, "dnf ends:", result);
+        (_attempts[attempt], _running) = (result, null);
+    }
+}

@@ -1,0 +1,81 @@
+namespace PcmkKpatch.Tests.Simulation;
+
+/// <summary>What an administrator does about updates of the packages.</summary>
+internal sealed class SimUpdates(World world)
+{
+    private int _requests;
+
+    /// <summary>The request in the largest partition.</summary>
+    public UpdateRequest? Request => Largest?.Cib.ParsedUpdate;
+
+    private Partition? Largest => world.Cluster.Partitions.MaxBy(partition => partition.Members.Count);
+
+    /// <summary>The repositories get a newer kernel with its live patch, and no other patch is due.</summary>
+    public void OfferNewKernel()
+    {
+        foreach (var node in world.Nodes)
+        {
+            node.Disk.Installed = node.Disk.InstalledForNewer = null;
+            node.Packages.OfferedPatch = SimDisk.Packaged(1, SimKernel.NewerRelease);
+        }
+    }
+
+    /// <summary>pcmk-kpatch update --yes.</summary>
+    public void Place(string kernel = SimKernel.NewerRelease) => Write(new UpdateRequest
+    {
+        Id = $"update{++_requests}",
+        Kernel = kernel,
+        Nodes = [.. world.Nodes.Select(node => node.Name)],
+        By = "anna",
+        Since = world.MomentOn(world.Nodes[0]).Wall,
+    });
+
+    /// <summary>pcmk-kpatch update --cancel.</summary>
+    public void Cancel() => Write(null);
+
+    /// <summary>pcmk-kpatch update --repair. Returns why it refuses, or null.</summary>
+    public string? Repair(SimNode node)
+    {
+        var software = new SimPorts(world, node) { IsReliable = true }.All.Software;
+        if (OperatorRules.FindWhyNoRepair(node.Disk.Journal, software.ReadState) is { } why)
+            return why;
+        world.Trace.Note(world.Now, "admin", "repairs the update on", node);
+        node.Packages.IsRepairRequested = true;
+        node.Worker.Start();
+        return null;
+    }
+
+    /// <summary>Does what the messages ask for.</summary>
+    public void Help()
+    {
+        foreach (var node in world.Nodes)
+        {
+            node.Packages.NextOutcome = TransactionOutcome.Complete;
+            if (node.Disk.Journal is null && node.Packages.IsClusterBlocked)
+                RepairByHand(node);
+            else
+                _ = Repair(node);
+        }
+
+        var isStale = world.Nodes.Exists(node => node.Disk.Last?.RefusedBy == Catalogue.UpdateChanged.Id);
+        if (Request is { } request && (request.IsRefused || isStale))
+            Place(request.Kernel);
+    }
+
+    /// <summary>dnf remove --duplicates, and then what lets the cluster start.</summary>
+    public void RepairByHand(SimNode node)
+    {
+        var packages = node.Packages;
+        packages.Installed.RemoveWhere(old => old.Name != "kernel" && old.Version == "1"
+            && packages.Installed.Contains(old with { Version = "2" }));
+        packages.IsHalfUpdated = packages.IsClusterBlocked = false;
+        world.Cluster.Membership.Join(node);
+    }
+
+    private void Write(UpdateRequest? request)
+    {
+        world.Trace.Note(world.Now, "admin", "update:", request?.Text ?? "cancelled");
+        if (Largest is { } partition)
+            world.Cluster.Write(partition, cib => cib.Configuration = cib.Configuration with { Update = request });
+    }
+}
