@@ -20,6 +20,10 @@ ELSEWHERE = {
     "pcmk-kpatch release --confirm node3": ("test_release.py", "release --confirm node3"),
     "pcs cluster node remove node3 --skip-offline --force": ("test_runbooks.py", "pcs cluster node remove node3 --skip-offline --force"),
     "systemctl enable --now pcmk-kpatch-metrics.timer": ("test_metrics.py", "systemctl start pcmk-kpatch-metrics.timer"),
+    "pcmk-kpatch update": ("test_update.py", "updates.request()"),
+    "pcmk-kpatch update --security --yes": ("test_update_two_nodes.py", 'request("--security", "--yes")'),
+    "pcmk-kpatch update --cancel": ("test_update_two_nodes.py", 'request("--cancel"'),
+    "pcmk-kpatch update --repair": ("test_update_two_nodes.py", 'request("--repair")'),
     "pcs resource update kpatch patch=package": ("test_packages.py", "pcs resource update kpatch"),
 }
 
@@ -38,7 +42,6 @@ NOT_HERE = {
     r"dnf config-manager .*": "there is no repository; PackagesTests.cs sets the same option",
     r"dnf install kernel-.*": "the nodes use the kernel of their host",
     r"chcon -t modules_object_t .*": "the nodes have no SELinux",
-    r"dnf upgrade --exclude=.*": "there is no repository",
     r"pcs stonith sbd (config|enable .*)|pcs property set stonith-watchdog-timeout=.*":
         "the nodes have no watchdog; test_kernel_rollout.py sets up sbd on emulated machines with a watchdog",
     r"pcs host auth qnetd\.example|pcs quorum device add .*": "the lab has no host for a quorum device",

@@ -1,6 +1,4 @@
-"""Planned reboots: with reboot=yes, the nodes go from one kernel to the next, one at a time.
-
-The nodes' kernel is simulated. A stand-in for grubby chooses its release, and a unit applies that at boot."""
+"""Planned reboots: with reboot=yes, the nodes go from one kernel to the next, one at a time."""
 
 import json
 import os
@@ -9,37 +7,10 @@ import pytest
 
 from conftest import PARAMETERS, brought_up
 from rollout import Observer, Rollout
+from updates import give_boot_loader
 
 OLD = "5.14.0-362.8.1.el9_3.x86_64"
 NEW = "5.14.0-427.13.1.el9_4.x86_64"
-DEFAULT = "/etc/lab-default-kernel"
-
-GRUBBY = f"""#!/bin/sh
-case $1 in
---default-kernel) echo "/boot/vmlinuz-$(cat {DEFAULT})" ;;
---info=ALL) printf '%s\\n' index=0 id=0 "kernel=/boot/vmlinuz-$(cat {DEFAULT})" initrd=/boot/initramfs ;;
---set-default) printf %s "${{2#/boot/vmlinuz-}}" >{DEFAULT} ;;
-*) exit 64 ;;
-esac
-"""
-
-# If a node has the file /etc/lab-only-kernel, it always boots the kernel in that file.
-BOOT = f"""[Unit]
-Description=Simulated boot loader
-DefaultDependencies=no
-After=local-fs.target
-Before=sysinit.target
-ConditionPathExists={DEFAULT}
-
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=/bin/sh -c 'if test -e /etc/lab-only-kernel; then cp /etc/lab-only-kernel /run/osrelease; \\
-    else cp {DEFAULT} /run/osrelease; fi; mount --bind /run/osrelease /proc/sys/kernel/osrelease'
-
-[Install]
-WantedBy=sysinit.target
-"""
 
 
 @pytest.fixture(scope="module")
@@ -47,10 +18,7 @@ def rollout():
     with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="reboot") as lab:
         rollout = Rollout(lab)
         for index in rollout.nodes:
-            lab.kernel(index, vermagic="lax")
-            lab.on(index, ["tee", "/usr/sbin/grubby"], stdin=GRUBBY)
-            lab.on(index, ["tee", "/etc/systemd/system/lab-boot.service"], stdin=BOOT)
-            lab.on(index, f"chmod 755 /usr/sbin/grubby; printf %s {OLD} >{DEFAULT}; echo initramfs >/boot/initramfs; systemctl enable --now lab-boot.service")
+            give_boot_loader(lab, index, OLD)
         rollout.define(**PARAMETERS)
         yield rollout
 

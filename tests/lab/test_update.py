@@ -1,0 +1,112 @@
+"""The command update on three nodes, with the real dnf and rpm, and a signed repository. The tests continue each other."""
+
+import json
+import os
+
+import pytest
+
+from conftest import PARAMETERS, brought_up
+from rollout import Observer, Rollout
+from updates import SignedRepository, Updates, release_of
+
+PATCHED, NEWEST = "362.13.1", "362.18.1"
+LIBEXEC = "/usr/libexec/pcmk-kpatch"
+# As an upgrade of our own package: new files, while the worker runs.
+REPLACE_US = f"cp {LIBEXEC}/pcmk-kpatch {LIBEXEC}/new; mv {LIBEXEC}/new {LIBEXEC}/pcmk-kpatch; systemctl daemon-reexec; systemctl restart pcmk-kpatch-run"
+
+
+@pytest.fixture(scope="module")
+def updates():
+    repository = SignedRepository()
+    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="up") as lab:
+        updates = Updates(Rollout(lab), repository)
+        updates.prepare(*(repository.program(name, 1) for name in ("app", "lib", "pacemaker", "pcmk-kpatch")))
+        updates.rollout.define(**PARAMETERS)
+        yield updates
+    repository.remove()
+
+
+def configuration(lab) -> str:
+    return lab.on(1, ["cibadmin", "--query", "--scope", "configuration"]).stdout
+
+
+def test_it_shows_what_it_would_do_and_changes_nothing_without_your_answer(updates):
+    repository = updates.repository
+    updates.rollout.module, patch = repository.patch(PATCHED)
+    repository.add(*repository.kernel(PATCHED), *repository.kernel(NEWEST), patch, repository.program("app", 2, more="Requires: extra"),
+                   repository.program("extra", 1), repository.program("pacemaker", 2, in_post="systemctl restart pacemaker"),
+                   repository.program("pcmk-kpatch", 2, in_post=REPLACE_US))
+    updates.publish()
+    before = configuration(updates.lab)
+
+    result = updates.request()
+
+    shown = " ".join(result.stdout.split())
+    assert result.exit_code == 1 and "--yes" in result.stderr
+    assert "app 1-1 -> 2-1" in shown and "extra 1-1 (new)" in shown and "of db" in shown
+    assert f"Kernel {release_of(PATCHED)}" in shown and f"{release_of(NEWEST)} has none" in shown
+    assert configuration(updates.lab) == before
+
+
+def test_no_node_is_drained_if_the_repository_has_changed_between_two_nodes(updates):
+    before = configuration(updates.lab)
+    updates.offer(nodes=[2], lib=2)
+
+    result = updates.request("--yes")
+
+    shown = " ".join(result.stdout.split())
+    assert result.exit_code == 2 and "node2 would install lib 2-1" in shown and "(update.differs)" in shown
+    assert configuration(updates.lab) == before and updates.versions("app") == ["1"] * 3
+    updates.lab.wait_until("the downloads are deleted", lambda: not any(
+        updates.lab.on(index, "test -e /var/cache/pcmk-kpatch-update", check=False).ok for index in updates.rollout.nodes))
+
+
+def test_each_node_gets_its_packages_its_kernel_and_its_patch_in_one_drain(updates):
+    rollout, lab = updates.rollout, updates.lab
+    updates.publish()
+    active = rollout.active()
+    lab.on(1, ["crm_ticket", "--ticket", "site", "--grant", "--force"])
+    lab.on(1, ["pcmk-kpatch", "hold", "--all"])
+    result = updates.request("--yes", index=3)
+    assert result.ok and "All nodes agree" in result.stdout
+    assert updates.status(2)["update"]["open"] == ["node1", "node2", "node3"]
+    plan = json.loads(lab.on(2, ["pcmk-kpatch", "plan", "--json"], check=False).stdout)
+    assert [node["new_kernel"] for node in plan["nodes"]] == [release_of(PATCHED)] * 3
+    # What was downloaded is installed, whatever becomes of the repository.
+    updates.offer(app=3)
+
+    with Observer(rollout) as observer:
+        lab.on(1, ["pcmk-kpatch", "hold", "--clear", "--all"])
+        updates.wait_done()
+
+    assert observer.holders == ["node1", "node2", "node3"] and observer.violations == [] and lab.fences() == []
+    assert updates.versions("app") == ["2"] * 3 and updates.kernels() == [release_of(PATCHED)] * 3
+    assert all(map(rollout.patched, rollout.nodes)) and rollout.active() == active
+    assert [ticket.get("status") for ticket in lab.crm_mon().iter("ticket")] == ["granted"]
+    for index in rollout.nodes:
+        installed = lab.on(index, ["cat", "/var/lib/programs-installed"]).stdout
+        assert "kernel-modules-extra-5.14.0 outside" in installed and "inside" not in installed
+        assert not lab.on(index, "test -e /var/lib/scriptlets-ran -o -e /var/cache/pcmk-kpatch-update", check=False).ok
+    (reported,) = json.loads(lab.on(2, ["pcmk-kpatch", "report", "--json"]).stdout)["rollouts"]
+    assert [run["verdict"] for run in reported["runs"]] == ["patched"] * 3
+    assert {"name": "app", "architecture": "x86_64", "from": "1-1", "to": "2-1"} in reported["runs"][1]["packages"]
+
+
+def test_a_failed_scriptlet_parks_its_node_and_no_other_node_is_updated(updates):
+    rollout, lab = updates.rollout, updates.lab
+    lab.on(1, "touch /etc/lab-scriptlets/app.post-fails")
+    # node3 has nothing to do.
+    lab.on(3, "dnf -y --refresh upgrade app", timeout=120)
+    boots = updates.boots()
+
+    assert updates.request("--yes", index=2).ok
+    rollout.wait_token("parked node=node1", 300)
+
+    status = updates.status(2)
+    assert "scriptlet" in status["summary"] and "dnf reinstall" in status["what_to_do"]
+    assert updates.versions("app") == ["3", "2", "3"] and rollout.in_standby() == ["node1"] and updates.boots() == boots
+
+    lab.on(1, "rm /etc/lab-scriptlets/app.post-fails; dnf -y reinstall app && pcmk-kpatch abort && pcmk-kpatch resume", timeout=300)
+    updates.wait_done()
+    assert [now != before for now, before in zip(updates.boots(), boots, strict=True)] == [True, True, False]
+    assert updates.versions("app") == ["3"] * 3 and all(map(rollout.patched, rollout.nodes)) and lab.fences() == []
