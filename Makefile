@@ -38,7 +38,7 @@ SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
 
-.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-plan bench-status bench-self-check bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
+.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-update bench-plan bench-status bench-self-check bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-19s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -132,7 +132,8 @@ uninstall: ## remove what install wrote into DESTDIR; files that a run wrote sta
 	rm -f $(call installed,$(DIST)) $(DESTDIR)$(sbindir)/pcmk-kpatch $(DESTDIR)$(ocfdir)/pcmk/kpatch \
 	    $(DESTDIR)$(unitdir)/multi-user.target.wants/pcmk-kpatch-restore.service $(DESTDIR)$(mandir)/man7/ocf_pcmk_kpatch.7
 	rm -rf $(DESTDIR)$(libexecdir)/pcmk-kpatch $(DESTDIR)$(licensedir) $(DESTDIR)$(sharedir)
-	for folder in $(DESTDIR)$(ocfdir)/pcmk $(DESTDIR)$(unitdir)/kpatch.service.d $(DESTDIR)$(unitdir)/multi-user.target.wants \
+	for folder in $(DESTDIR)$(ocfdir)/pcmk $(DESTDIR)$(unitdir)/{kpatch,corosync,corosync-qdevice,pacemaker,sbd}.service.d \
+	    $(DESTDIR)$(unitdir)/multi-user.target.wants \
 	    $(DESTDIR)$(sysconfdir)/pcmk-kpatch $(DESTDIR)$(sysconfdir)/sos/extras.d $(DESTDIR)$(sysconfdir)/sos; do \
 	    [ ! -d $$folder ] || rmdir --ignore-fail-on-non-empty $$folder; done
 	@if $(LIVE); then systemctl daemon-reload && journalctl --update-catalog; fi
@@ -237,8 +238,12 @@ out/bench/%: bench/%.c
 	@mkdir -p $(@D)
 	gcc -O2 -Wall -Werror -o $@ $<
 
-bench: bench-product out/bench/measure ## compare rollouts with an administrator's script, and the monitor with ocf:pacemaker:Dummy
+bench: bench-product out/bench/measure ## compare rollouts and updates with an administrator's script, and the monitor with ocf:pacemaker:Dummy
 	@tests/inside tools bench/run out/bench/product out/bench/measure
+	@tests/inside tools bench/update out/bench/product
+
+bench-update: bench-product ## only compare "pcmk-kpatch update" with the vendor's steps, and measure it with 2,000 packages
+	@tests/inside tools bench/update out/bench/product
 
 bench-plan: can-run-tools $(PRODUCT) out/bench/measure out/bench/clocked ## measure status and plan with 32 nodes and 2,000 resources, compared with crm_mon and crm_simulate
 	@tests/inside tools bench/plan out out/bench/clocked out/bench/measure $(SIMULATIONS)
