@@ -117,15 +117,12 @@ internal static class Paths
     public const string SupportedKernels = Configuration + "/supported-kernels";
 
     /// <summary>
-    /// Your list of the dates on which support ends. The first line is "end-of-life 1". Other lines:
+    /// Your dates on which support ends. They override the estimate. Lines are like:
     /// kernel 5.14.0-70.13.1.el9_0.x86_64 2027-05-31, or patch MODULE 2027-05-31.
     /// </summary>
     public const string EndOfLife = Configuration + "/end-of-life";
 
-    /// <summary>
-    /// Your list of the severities of CVEs. The first line is "cve-severities 1". Other lines:
-    /// CVE-2024-1086 important.
-    /// </summary>
+    /// <summary>Your severities of CVEs. They override the advisories. A line: CVE-2024-1086 important.</summary>
     public const string CveSeverities = Configuration + "/cve-severities";
 
     /// <summary>Your own lists.</summary>
