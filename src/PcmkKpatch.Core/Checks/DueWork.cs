@@ -18,17 +18,22 @@ public sealed record DueChoice(DueTask? Chosen, IReadOnlyList<(DueTask Task, Iss
 public static class DueWork
 {
     /// <summary>Reads what is due on this node. An update comes first, because its run includes the rest.</summary>
-    public static IReadOnlyList<DueTask> Read(Policy policy, KernelView kernel, NodePorts ports)
+    public static IReadOnlyList<DueTask> Read(Policy policy, KernelView kernel, NodePorts ports) =>
+        Read(policy, kernel, ports, ports.Updates.Read);
+
+    /// <summary>The same, for a caller that has read the requested update already.</summary>
+    public static IReadOnlyList<DueTask> Read(
+        Policy policy, KernelView kernel, NodePorts ports, Func<UpdateRequest?> readRequest)
     {
         var patch = ports.Kernel.Choose(policy.Patch, kernel.Release);
-        return ReadUpdate(kernel, ports) is { } update
+        return ReadUpdate(readRequest(), kernel, ports) is { } update
             ? [update, .. Find(update.NewKernel is null ? ReadReboot(policy, kernel, ports) : null, patch, kernel)]
             : Find(ReadReboot(policy, kernel, ports), patch, kernel);
     }
 
-    private static DueTask? ReadUpdate(KernelView kernel, NodePorts ports)
+    private static DueTask? ReadUpdate(UpdateRequest? request, KernelView kernel, NodePorts ports)
     {
-        if (ports.Updates.Read() is not { } request || !request.IsOpenOn(ports.Host.Node))
+        if (request is null || !request.IsOpenOn(ports.Host.Node))
             return null;
         if (request.IsRefused)
             return new() { Unusable = Catalogue.UpdateRefused.With(request.RefusedBy, request.Reason) };

@@ -151,7 +151,9 @@ internal sealed class NodePlanner(
         var update = new KernelChange(kernel.Release, kernel.Release) { Update = new("", 0, HasPacemaker: true) };
         return new LocalWork(
             kernel,
-            purpose == PlanPurpose.Update ? [new() { NewKernel = update }] : DueWork.Read(policy, kernel, ports));
+            purpose == PlanPurpose.Update
+                ? [new() { NewKernel = update }]
+                : DueWork.Read(policy, kernel, ports, () => Update));
     });
 
     private static NodePlan WithTask(NodePlan plan, DueTask? task) => plan with
