@@ -24,8 +24,7 @@ public sealed partial class NodeRun
 
         // A requested rehearsal comes first. It does not matter whether a patch is due.
         run = WithRequestedRehearsal(run with { Policy = policy });
-        var preparation = new UpdatePreparation(ports, clock);
-        preparation.Step(policy);
+        new UpdatePreparation(ports, clock).Step(policy);
         var kernel = ports.Kernel.Read();
         var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, ports) : [new DueTask()];
         if (HaltForOlderNode(run, token, isAnyDue: due.Count > 0) is { } halted)
@@ -42,12 +41,7 @@ public sealed partial class NodeRun
         var asked = checks;
         var choice = DueWork.Choose(due, task => (asked = checks.For(task)).Ask(Stage.Acquire).Refusal);
         if (choice is { Chosen: null, Refused.Count: 0 })
-        {
-            // The request may have been withdrawn during this step, and no other step follows.
-            preparation.CleanUp();
-            return StepResult.Done("no patch is due on this node");
-        }
-
+            return EndWithoutWork();
         if (choice.Chosen is not { } chosen)
             return WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported));
         if (LateNodes.Find(asked) is { } late)
@@ -59,6 +53,13 @@ public sealed partial class NodeRun
         return WaitWhileMoving(run, view) ?? LetBetterNodeBegin(run, token, chosen.Patch, view) ?? TakeToken(
             run with { HasPrivateToken = isPrivate, NewKernel = WithPatch(chosen.NewKernel, policy) },
             token, view, due);
+    }
+
+    // An update may have been withdrawn during this step, and no other step follows.
+    private StepResult EndWithoutWork()
+    {
+        new UpdatePreparation(ports, clock).CleanUp();
+        return StepResult.Done("no patch is due on this node");
     }
 
     // An older node would ignore a parameter, and only the token can stop it. This worker stays even if nothing is due
