@@ -57,7 +57,7 @@ def release_of(kernel: str) -> str:
 class SignedRepository:
     """Packages, and the key with which they are signed."""
 
-    def __init__(self):
+    def __init__(self) -> None:
         self.scratch = Path(tempfile.mkdtemp(prefix="lab-updates-"))
         self.folder = self.scratch / "offered"
         self.folder.mkdir()
