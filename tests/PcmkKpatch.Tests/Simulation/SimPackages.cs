@@ -77,7 +77,6 @@ internal sealed class SimPackages(World world, SimNode node)
 
     public bool IsPreparing => _preparation is var (boot, until) && boot == node.BootCount && world.Now < until;
 
-    /// <summary>The node is out of the cluster, and its worker has said that you must act.</summary>
     /// <summary>A module that is in use, and that no other kernel has.</summary>
     public string? ForeignModule { get; set; }
 
@@ -86,6 +85,7 @@ internal sealed class SimPackages(World world, SimNode node)
             ? new(next, [module])
             : null;
 
+    /// <summary>The node is out of the cluster, and its worker has said that you must act.</summary>
     public bool IsWaitingForYou => node.Runtime.RequiredAction is not null && !IsRepairRequested
         && !node.IsAbortRequested
         && (node.Disk.Journal?.Phase is Phase.Repair or Phase.Join || (node.Disk.Journal is null && IsClusterBlocked));

@@ -44,6 +44,8 @@ public sealed partial class NameTests
             var (name, value) = (
                 setting.Split('=')[0],
                 setting[(setting.IndexOf('=', StringComparison.Ordinal) + 1)..].Trim('\'').TrimEnd(';', ',', '.'));
+            // A message of the reference gets a number there.
+            value = value.Replace("{minutes}", "1", StringComparison.Ordinal);
             if (s_reserved.Contains(name) || value is "VALUE" or "…" or "PATH")
                 continue;
             if (Parameters.All.All(p => p.Name != name))

@@ -19,7 +19,7 @@ internal sealed class StoredFormatTests
 
         // This is computed from the other parameters, and never read.
         opened["policy"]!["longest_run"] = stored["policy"]!["longest_run"]!.DeepClone();
-        var lost = stored.Where(member => !JsonNode.DeepEquals(member.Value, opened[member.Key]));
+        var lost = stored.Where(member => !IsKept(member.Value, opened[member.Key]));
         Assert.That(lost.Select(member => member.Key).Except(["format"]), Is.Empty);
         Assert.That(AgentRecords.ReadEndedRuns(sample).Single().Verdict, Is.EqualTo(Verdict.Patched));
     }
@@ -42,6 +42,12 @@ internal sealed class StoredFormatTests
         var written = JsonSerializer.SerializeToNode(opened, Records.Default.Fallback);
         Assert.That(JsonNode.DeepEquals(JsonNode.Parse(sample), written));
     }
+
+    // A newer format may have more members.
+    private static bool IsKept(JsonNode? stored, JsonNode? opened) =>
+        (stored, opened) is (JsonObject old, JsonObject now)
+            ? old.All(member => now.ContainsKey(member.Key) && IsKept(member.Value, now[member.Key]))
+            : JsonNode.DeepEquals(stored, opened);
 
     private static byte[] Read(string name) =>
         File.ReadAllBytes(Path.Combine(TestContext.CurrentContext.TestDirectory, "Golden", "stored", name));

@@ -42,13 +42,14 @@ internal sealed partial class ToolContractTests
         Assert.That(tokens.Swap(Token.Free, s_held), Is.EqualTo(isThere));
     });
 
-    // 108: our property set is there. 105: it already has a token.
+    // 108: another node has just created our property set. 105: it already has a token.
     [TestCase(0, 105, true)]
     [TestCase(108, 0, true)]
     [TestCase(108, 105, false)]
     public void a_new_token_does_not_replace_another_one(int create, int modify, bool isCreated) => WithTools(() =>
     {
-        var script = $"case $1 in --create) exit {create} ;; --modify) exit {modify} ;; esac; exit 64";
+        var script = $"case $1 in --create) exit {create} ;; --modify) exit {modify} ;; --query) exit 105 ;; esac; "
+            + "exit 64";
         Shell.WriteProgram("/usr/sbin/cibadmin", script);
         Assert.That(new CibToken().Swap(null, Token.Free), Is.EqualTo(isCreated));
     });
