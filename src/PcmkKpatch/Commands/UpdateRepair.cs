@@ -8,6 +8,8 @@ internal static class UpdateRepair
         if (OperatorRules.FindWhyNoRepair(ReadRun(), new ClusterSoftware().ReadState) is { } why)
             return Terminal.Refuse(why);
         var (since, repairs) = (DateTimeOffset.UtcNow, ReadRun()!.Update!.Repairs);
+        // The reboot may end this command before it has seen the result.
+        Terminal.Print("If the repair succeeds, the run continues at once, and reboots this node");
         Files.WriteDurably(Paths.Repair, []);
         Paths.Prepare();
         if (!WorkerLock.IsHeld())
@@ -17,7 +19,7 @@ internal static class UpdateRepair
         WorkerFollower.UntilDone(since, timeout: null, IsOver, Console.Out);
         if (ReadRun() is { Verdict: Verdict.Undecided } repaired)
         {
-            Terminal.Print($"The packages are installed. {repaired.Node} reboots now, and then continues its run");
+            Terminal.Print($"The update of {repaired.Node} is complete");
             return Exit.NothingToDo;
         }
 
