@@ -205,13 +205,11 @@ def test_a_node_is_patched_and_rebooted_by_hand(rollout, typist):
     typist.type("kpatch list; dmesg | tail", node=2)
     typist.type("journalctl -k -b", node=2)
     boot = lab.on(2, "cat /proc/sys/kernel/random/boot_id").stdout
-    typist.type("pcs cluster stop", node=2)
     # The node may go down before the command returns its exit code.
     typist.type("systemctl reboot", node=2, codes=(0, 255, 137, 143))
     lab.wait_until("node2 has rebooted and is back in the cluster", lambda: 2 in lab.running() and lab.on(
         2, "cat /proc/sys/kernel/random/boot_id", check=False).stdout not in ("", boot) and lab.online(2), 240)
     assert "node2" in rollout.in_standby()
-    typist.type("uname -r", node=2)
     typist.type("pcs cluster start", node=2)
     typist.type("journalctl -k -b -1", node=2, codes=(0, 1))
     typist.type("pcs node unstandby node2")
