@@ -23,7 +23,7 @@ ELSEWHERE = {
     "pcmk-kpatch update": ("test_update.py", "updates.request()"),
     "pcmk-kpatch update --security --yes": ("test_update_two_nodes.py", 'request("--security", "--yes")'),
     "pcmk-kpatch update --cancel": ("test_update_two_nodes.py", 'request("--cancel"'),
-    "pcmk-kpatch update --repair": ("test_update_two_nodes.py", 'request("--repair")'),
+    "pcmk-kpatch update --repair": ("updates.py", "pcmk-kpatch update --repair"),
     "pcs resource update kpatch patch=package": ("test_packages.py", "pcs resource update kpatch"),
 }
 

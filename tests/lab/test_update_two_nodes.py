@@ -1,7 +1,6 @@
 """The command update fails on a cluster of two nodes. The tests continue each other."""
 
 import os
-import signal
 
 import pytest
 
@@ -53,8 +52,7 @@ def test_after_a_power_cut_in_the_transaction_the_node_stays_out_until_you_repai
     assert not lab.on(1, "pgrep -x 'corosync|pacemakerd'", check=False).ok
     assert rollout.token().startswith("held node=node1") and updates.versions("app") == ["1 2", "1"]
 
-    # The reboot may end the command.
-    assert updates.request("--repair").exit_code in (0, -signal.SIGTERM)
+    updates.repair(1)
     updates.wait_done()
     assert updates.versions("app") == updates.versions("lib") == ["2", "2"]
     assert lab.on(1, "dnf check && rpm --verify app lib").ok and lab.fences() == [] and rollout.active() == active

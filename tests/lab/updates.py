@@ -137,6 +137,10 @@ class Updates:
         print(result.stdout, result.stderr)
         return result
 
+    def repair(self, index: int) -> None:
+        """In the background: a container cannot end its reboot while a command from outside still runs in it."""
+        self.lab.on(index, "systemd-run --collect pcmk-kpatch update --repair")
+
     def versions(self, name: str) -> list:
         """The installed versions on each node."""
         return [self.lab.on(index, ["rpm", "-q", "--qf", "%{version} ", name]).stdout.strip() for index in self.rollout.nodes]
