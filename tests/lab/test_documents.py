@@ -20,6 +20,7 @@ ELSEWHERE = {
     "pcmk-kpatch release --confirm node3": ("test_release.py", "release --confirm node3"),
     "pcs cluster node remove node3 --skip-offline --force": ("test_runbooks.py", "pcs cluster node remove node3 --skip-offline --force"),
     "systemctl enable --now pcmk-kpatch-metrics.timer": ("test_metrics.py", "systemctl start pcmk-kpatch-metrics.timer"),
+    "pcmk-kpatch status --watch": ("test_watch.py", "--watch"),
     "pcmk-kpatch update": ("test_update.py", "updates.request()"),
     "pcmk-kpatch update --security --yes": ("test_update_two_nodes.py", 'request("--security", "--yes")'),
     "pcmk-kpatch update --cancel": ("test_update_two_nodes.py", 'request("--cancel"'),
