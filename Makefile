@@ -160,8 +160,8 @@ deb: can-run-tools $(PORTABLE) out/ocf_pcmk_kpatch.7 ## build the Debian package
 check-deb: deb ## install, upgrade, remove and purge the Debian package with dpkg, in a root of its own
 	@tests/inside tools tests/package/check-deb out/deb/*.deb
 
-release: can-run-tools check-abi rpm deb ## write the release of the last commit to out/release: archive, packages, SBOM, checksums; list known vulnerabilities
-	@tests/inside tools rpm/release out/portable $(RID)
+release: can-run-tools check-abi rpm deb ## write the release of the last commit to out/release: archive, packages, SBOM, checksums; list known vulnerabilities. KEY=… signs it, and writes a dnf repository
+	@$(if $(KEY),GNUPGHOME=$${GNUPGHOME:-$$HOME/.gnupg} GPG_TTY=$$(tty)) tests/inside tools rpm/release out/portable $(RID) "$(KEY)"
 	@dotnet list src/PcmkKpatch package --vulnerable --include-transitive --no-restore
 
 check-reproducible: ## build the last commit twice, in two folders, and compare the programs and packages

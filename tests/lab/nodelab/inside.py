@@ -128,6 +128,9 @@ def command_line(tree: str, command: list) -> list:
     repository = run(["git", "-c", "safe.directory=*", "-C", CHECKOUT, "rev-parse", "--path-format=absolute", "--git-common-dir"], check=False).stdout.strip()
     if repository and CHECKOUT not in Path(repository).parents:
         shared.append(Path(repository))
+    # The keys with which "make release" signs.
+    if keys := os.environ.get("GNUPGHOME"):
+        shared.append(Path(keys).resolve())
     # The package sources and the certificates of this machine.
     shared += [Path(folder) for folder, sign in (("/etc/apt", "."), ("/etc/ssl", "certs/ca-certificates.crt")) if Path(folder, sign).exists()]
     environment = [f"{MARK}={tree}", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"]
