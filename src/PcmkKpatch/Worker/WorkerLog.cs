@@ -16,7 +16,7 @@ internal sealed class WorkerLog(IHost host, ILogger log) : IWorkerLog
         else if (step.After is null)
             log.Ended(node, step.Message);
         else if (step.Message.Length > 0)
-            log.Progress(node, phase, $": {step.Message}");
+            log.Progress(node, phase, phase.Length > 0 ? $": {step.Message}" : step.Message);
         else
             log.Progress(node, phase, notice is null ? "" : $": {notice.Why}");
     }
