@@ -214,6 +214,9 @@ fi
 %dir %{sosdir}
 %config(noreplace) %{sosdir}/pcmk-kpatch
 %dir %{sharedir}
+%dir %{sharedir}/hooks
+%{sharedir}/hooks/apt
+%{sharedir}/hooks/pgsql
 %dir %{sharedir}/prometheus
 %{sharedir}/prometheus/pcmk-kpatch.rules.yml
 %dir %{sharedir}/grafana

@@ -34,11 +34,13 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
     public (KernelView Kernel, IReadOnlyList<DueTask> Due) ReadDue(Policy policy)
     {
         var kernel = sys.ReadBriefly();
-        var choice = sys.Choose(policy.Patch, kernel.Release);
+        var choice = new Selection(policy, sys, new Candidates()).Choose(kernel.Release);
         var facts = policy.Reboot == KernelReboot.No ? null : NodeFacts.Read();
         var reboot = DueWork.FindReboot(policy, kernel.Release, facts?.NextKernel, facts?.Reboot);
         return (kernel, DueWork.Find(reboot, choice, kernel));
     }
+
+    public bool IsApprovalOpen(Policy policy) => new Selection(policy, sys, new Candidates()).IsOpen;
 
     public IReadOnlyList<Run> ReadRehearsals() => new EndedRuns().Rehearsals();
 

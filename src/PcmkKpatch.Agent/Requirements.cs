@@ -12,11 +12,9 @@ internal static class Requirements
     /// <summary>Why one of your own programs must not run as root. Null if all may.</summary>
     public static string? FindUnsafeProgram(Policy policy)
     {
-        (string Parameter, string? Path)[] programs =
-            [("health_check", policy.HealthCheck), ("gate_command", policy.GateCommand), ("notify", policy.Notify)];
-        foreach (var (parameter, path) in programs)
+        foreach (var (parameter, path) in policy.ListPrograms())
         {
-            if (path is not null && RootOnly.Problem(path) is { } problem)
+            if (RootOnly.Problem(path) is { } problem)
                 return $"{parameter} is run as root, and {problem}";
         }
 

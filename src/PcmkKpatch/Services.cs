@@ -29,7 +29,7 @@ internal sealed class Services
         // Before the worker publishes its quarantines. If this fails, its first step tries again, and reports why.
         _ = Attempt.Run(() => FirstReleaseFiles.Adopt(Host));
         var packages = new Packages(log, Uptime);
-        var kernel = new SysKernel(package: packages.Newest, changeable: RootOnly.Problem);
+        var kernel = new SysKernel(package: packages.Find, changeable: RootOnly.Problem);
         var cluster = new PacemakerCluster(() => Host.Node) { RestoresAttributes = true };
         // Each step replaces this forecast by its own.
         var ports = Ports(cluster, new PacemakerForecast(), kernel, packages);
@@ -71,7 +71,8 @@ internal sealed class Services
         Copies: new PatchCopies(),
         Updates: new CibUpdates(),
         Updater: new Updater(),
-        Software: new ClusterSoftware());
+        Software: new ClusterSoftware(),
+        Candidates: new Candidates());
 
     private static TimeSpan Uptime() => ThisHost.Now().Uptime;
 }

@@ -5,7 +5,7 @@ namespace PcmkKpatch.Host;
 
 /// <summary>
 /// A program that the administrator wrote. A parameter names it, so its path is in the CIB. It runs as root only if
-/// nobody but root can change it, without a shell, in the environment of our tools, and for at most a minute.
+/// nobody but root can change it, without a shell, and in the environment of our tools.
 /// </summary>
 internal static class AdminProgram
 {
@@ -16,7 +16,7 @@ internal static class AdminProgram
     private const int LongestOfTwoLines = 150;
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(60);
 
-    /// <summary>Runs a check. Does not throw.</summary>
+    /// <summary>Runs a check, for at most a minute. Does not throw.</summary>
     /// <returns>Null if it exits with 0 or had to end; otherwise its last line, or why it did not run.</returns>
     public static string? Check(
         string path, IReadOnlyDictionary<string, string>? environment = null, Func<bool>? mustEnd = null)
@@ -40,9 +40,29 @@ internal static class AdminProgram
         return FindProblem(path, isForShell: false) is { } cause ? $"not run: {cause}" : failure;
     }
 
+    /// <summary>Does not throw.</summary>
+    public static HookAnswer RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd)
+    {
+        if (FindWhyNoHook(call.Program) is { } problem)
+            return new($"not run: {problem}");
+        try
+        {
+            var answer = Tool.TryRun(call.Program, [call.Argument], limit, call.Variables, mustEnd);
+            return new(answer.ExitCode == 0 ? null : $"exit code {answer.ExitCode}", DescribeOutput(answer));
+        }
+        catch (ToolFailedException e)
+        {
+            return new(e.Reason, PlainText.Clean(e.LastLine, 2 * LongestOfTwoLines));
+        }
+    }
+
+    /// <summary>Null if this node can and may start it.</summary>
+    public static string? FindWhyNoHook(string path) => RootOnly.Problem(path) ?? FindProblem(path, isForShell: false);
+
     /// <summary>The programs in the parameters that this node cannot start. None is run.</summary>
     public static IEnumerable<Issue> CheckFiles(Policy policy) => ParameterChecks.CheckPrograms(
-        policy, path => FindProblem(path, isForShell: path != policy.HealthCheck && path != policy.GateCommand));
+        policy, path => FindProblem(path, isForShell: policy.ListPrograms().All(
+            program => program.Path != path || program.Parameter == "notify")));
 
     /// <summary>Why the kernel cannot start this script. Null if it can, or if the file cannot be read.</summary>
     /// <param name="path">The program.</param>
@@ -92,13 +112,16 @@ internal static class AdminProgram
         return Encoding.UTF8.GetString(head, 0, length).Split('\n')[0];
     }
 
+    private static string Describe(ToolAnswer answer) => DescribeOutput(answer) is { Length: > 0 } said
+        ? $"exit code {answer.ExitCode}: {said}"
+        : $"exit code {answer.ExitCode}";
+
     // The reason may be on either stream, with a warning or a progress report on the other one.
-    private static string Describe(ToolAnswer answer)
+    private static string DescribeOutput(ToolAnswer answer)
     {
         var (output, errors) = (ToolAnswer.FindLastLine(answer.Output), ToolAnswer.FindLastLine(answer.Errors));
-        var said = output.Length > 0 && errors.Length > 0
+        return output.Length > 0 && errors.Length > 0
             ? $"{PlainText.Clean(output, LongestOfTwoLines)} (on standard error: {errors})"
             : answer.LastLine;
-        return said.Length > 0 ? $"exit code {answer.ExitCode}: {said}" : $"exit code {answer.ExitCode}";
     }
 }

@@ -45,6 +45,9 @@ internal static class Paths
     /// <summary>The packages of the last updates, and what dnf has printed. Each file begins with an id.</summary>
     public const string Updates = State + "/updates";
 
+    /// <summary>Copies of the patches and approved files that wait for min_age, or that this node follows.</summary>
+    public const string Candidates = State + "/candidates";
+
     /// <summary>While this file exists, systemd does not start the cluster on this node.</summary>
     public const string Updating = State + "/updating";
 

@@ -65,6 +65,9 @@ internal sealed class ThisHost(Func<string> node) : IHost
         return AdminProgram.Check(command, environment);
     }
 
+    public HookAnswer RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd) =>
+        AdminProgram.RunHook(call, limit, mustEnd);
+
     public ClusterStart ReadClusterStart(IReadOnlyList<string> units) => new(
         FactReader.Try(() => SystemdUnits.Read("pacemaker.service").Enabled),
         FactReader.Try(PacemakerSettings.ReadStartState),

@@ -95,14 +95,15 @@ internal static class Tool
         var command = CliWrap.Cli.Wrap(path).WithArguments(arguments).WithValidation(CommandResultValidation.None)
             .WithEnvironmentVariables(ChangesToOurs(environment)).WithWorkingDirectory("/")
             .WithStandardOutputPipe(Bounded(output, clock)).WithStandardErrorPipe(Bounded(errors, clock));
+        ToolAnswer SoFar() => new(0, ReadEnd(output), ReadEnd(errors));
         ToolFailedException Failure(int? exitCode, string why, bool tooSlow = false) =>
-            new(CommandLine(name, arguments), exitCode, why) { TooSlow = tooSlow };
+            new(CommandLine(name, arguments), exitCode, why) { TooSlow = tooSlow, LastLine = SoFar().LastLine };
         try
         {
             Heartbeat.Promise(limit);
             var running = command.ExecuteAsync(clock.Token).Task.WaitAsync(limit + s_untilGone);
             if (mustEnd is not null && IsEndedEarly(running, mustEnd, clock))
-                return new ToolAnswer(0, "", "");
+                return SoFar();
             var exitCode = running.GetAwaiter().GetResult().ExitCode;
             // .NET reports a death by signal as 128 + signal. No tool that we use has such exit codes.
             if (exitCode is > 128 and <= 128 + 64)
@@ -171,6 +172,14 @@ internal static class Tool
         arguments.Select(argument => argument.Contains('\n', StringComparison.Ordinal) ? "…" : argument).Prepend(name));
 
     private static ArraySegment<byte> Content(MemoryStream stream) => new(stream.GetBuffer(), 0, (int)stream.Length);
+
+    // The tool may still be printing, so the stream may get a larger buffer at any moment.
+    private static string ReadEnd(MemoryStream stream)
+    {
+        var buffer = stream.GetBuffer();
+        var end = (int)Math.Min(stream.Length, buffer.Length);
+        return Encoding.UTF8.GetString(buffer.AsSpan(Math.Max(end - 4096, 0)..end));
+    }
 
     private static PipeTarget Bounded(MemoryStream text, CancellationTokenSource clock) =>
         PipeTarget.Create(async (stream, stop) =>

@@ -22,12 +22,15 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
     private static readonly string s_newFolder = Path.Combine(Paths.Packages, "new");
 
     /// <summary>The newest patch for that kernel. Asks dnf if its last answer is too old.</summary>
-    public PatchChoice Newest(string release)
+    public PatchChoice Newest(string release) => Find(release, wanted: null);
+
+    /// <summary>The same for exactly that package, if one is named.</summary>
+    public PatchChoice Find(string release, string? wanted)
     {
-        var known = Last(release);
+        var known = Last(release) is { } last && last.Wanted == wanted ? last : null;
         if (known is null || IsOld(known, s_answerLasts, s_failureLasts))
         {
-            known = Ask(release, known);
+            known = Ask(release, wanted, known) with { Wanted = wanted };
             known.Write(Paths.Package);
         }
 
@@ -93,6 +96,13 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         }
     }
 
+    /// <summary>The module in a package that was downloaded.</summary>
+    public static byte[] ReadContent(PatchModule patch)
+    {
+        using var folder = new ScratchFolder();
+        return PackageFile.Extract(FileOf(patch.Package!), patch.Path, folder.At("archive"));
+    }
+
     private static PackageAnswer? Last(string release) =>
         PackageAnswer.Read(Paths.Package) is { } answer && answer.Kernel == release ? answer : null;
 
@@ -103,13 +113,13 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         _ => true,
     };
 
-    private PackageAnswer Ask(string release, PackageAnswer? before)
+    private PackageAnswer Ask(string release, string? wanted, PackageAnswer? before)
     {
         try
         {
-            return ReadOffer(release, before) with { Answered = uptime() };
+            return ReadOffer(release, wanted, before) with { Answered = uptime() };
         }
-        catch (Exception e) when (e is ToolFailedException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (Failures.IsOfToolOrFile(e) || e is FormatException)
         {
             log.NoPackageNews(e.Message);
             // The old answer stays valid, because a downloaded package needs no repository.
@@ -118,10 +128,13 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         }
     }
 
-    private static PackageAnswer ReadOffer(string release, PackageAnswer? before)
+    private static PackageAnswer ReadOffer(string release, string? wanted, PackageAnswer? before)
     {
         var answer = new PackageAnswer(release);
+        // This also refreshes the metadata.
         var offers = Dnf.Offers(release);
+        if (wanted is not null)
+            offers = [PackageId.Parse(wanted)];
         if (offers.Count == 0)
             return answer;
         if (offers.Count > 1)
@@ -232,6 +245,9 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
 /// <param name="Kernel">The kernel release that it is about.</param>
 internal sealed record PackageAnswer(string Kernel)
 {
+    /// <summary>The package that was asked for; null for the newest one.</summary>
+    public string? Wanted { get; init; }
+
     /// <summary>When dnf last answered. If it never did, when it was first asked.</summary>
     public TimeSpan? Answered { get; init; }
 

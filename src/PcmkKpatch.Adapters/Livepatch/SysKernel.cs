@@ -5,12 +5,13 @@ namespace PcmkKpatch.Livepatch;
 /// disappear at any time (its Documentation/ABI/testing/sysfs-kernel-livepatch).
 /// </summary>
 /// <param name="root">The folder that holds sys and proc, with its slash.</param>
-/// <param name="package">Finds the newest patch package for a kernel release. Without it, dnf is not asked.</param>
+/// <param name="package">Finds the newest package for a kernel, or the named one. Null: dnf is not asked.</param>
 /// <param name="changeable">
 /// Says who except root could change a file. Without it, as in a monitor, this is not checked.
 /// </param>
 internal sealed class SysKernel(
-    string root = "/", Func<string, PatchChoice>? package = null, Func<string, string?>? changeable = null) : IKernel
+    string root = "/", Func<string, string?, PatchChoice>? package = null, Func<string, string?>? changeable = null)
+    : IKernel
 {
     private readonly string _livepatch = $"{root}sys/kernel/livepatch";
     private readonly string _modules = $"{root}sys/module";
@@ -113,8 +114,8 @@ internal sealed class SysKernel(
 
     private PatchChoice Find(string patch, string release)
     {
-        if (Parameters.IsPackage(patch))
-            return (package ?? Packages.Known)(release);
+        if (Parameters.PackageOf(patch) is var wanted && (wanted is not null || Parameters.IsPackage(patch)))
+            return package?.Invoke(release, wanted) ?? Packages.Known(release);
         return Parameters.PatchPath(patch, release) is { } path ? Open(path) : PatchFolders.Newest(release);
     }
 

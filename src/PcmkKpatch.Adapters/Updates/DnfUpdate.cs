@@ -29,6 +29,9 @@ internal sealed class DnfUpdate
     private static readonly string[] s_fromRepositories =
         ["--setopt=*.skip_if_unavailable=False", "--disableplugin=kpatch"];
 
+    private static readonly string[] s_exactly =
+        ["install", "--best", WithExcluded, "--setopt=strict=True", "--setopt=install_weak_deps=False"];
+
     private static readonly TimeSpan s_queryDeadline = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan s_downloadDeadline = TimeSpan.FromHours(6);
 
@@ -91,12 +94,44 @@ internal sealed class DnfUpdate
             more.Add($"kpatch-patch = {kernel}");
         var rows = upgrade.Changes.Concat(
             more.Count == 0 ? [] : Simulate(["install", "--best", WithExcluded, .. more]).Changes);
-        var all = new DnfTransaction([.. rows.DistinctBy(row => (row.Package, row.Version, row.Architecture))]);
-        return new UpdatePreview(
-            ToChanges(all),
-            all.Changes.Where(row => row.IsArriving).Sum(row => row.Bytes),
-            [.. all.Changes.Where(row => row.IsSkipped).Select(row => row.Package).Distinct()]);
+        return Describe(new DnfTransaction([.. rows.DistinctBy(row => (row.Package, row.Version, row.Architecture))]));
     }
+
+    /// <summary>Exactly the versions of that file, also of what they need. Your exclusions do not hold.</summary>
+    /// <exception cref="ToolFailedException">One cannot be had, or needs a package that is not in the file.</exception>
+    public UpdatePreview Preview(string running, string kernel, Approval approved)
+    {
+        static string Spell(InstalledPackage one) => $"{one.Name}-{one.Version}.{one.Architecture}";
+        if (kernel != running && (kernel != approved.Kernel || KernelRelease.IsNewer(running, than: kernel)))
+            throw new FormatException($"this node runs {running}, but another one is to run {kernel}");
+        List<InstalledPackage> wanted = [.. approved.FindBehind(Installed)];
+        List<string> more = [.. new KernelPackages(running, Installed).FindMissing(kernel, wanted)];
+        // Without anything else, the patch needs no update, and no reboot.
+        if (wanted.Count + more.Count == 0 && kernel == running)
+            return Describe(new DnfTransaction([]));
+        if (kernel == approved.Kernel && approved.Patch?.Package is { } patch && !HasAtLeast(PackageId.Parse(patch)))
+            more.Add(patch);
+        while (true)
+        {
+            string[] names = [.. wanted.Select(Spell), .. more];
+            var found = names.Length == 0 ? new DnfTransaction([]) : Simulate([.. s_exactly, .. names]);
+            var other = found.Arriving.Except(approved.Packages).Where(one => !more.Contains(Spell(one))).ToList();
+            if (other.Count == 0)
+                return Describe(found);
+            // dnf takes the newest version of what is needed.
+            wanted.AddRange(other.Select(one => approved.Packages.Except(wanted).FirstOrDefault(tested =>
+                    (tested.Name, tested.Architecture) == (one.Name, one.Architecture))
+                ?? throw new FormatException($"dnf would install {Spell(one)}, which is not approved")).ToList());
+        }
+    }
+
+    private bool HasAtLeast(PackageId package) => Installed.Any(own => own.Name == package.Name
+        && RpmVersion.Order.Compare(own.Version, ToInstalled(package).Version) >= 0);
+
+    private UpdatePreview Describe(DnfTransaction all) => new(
+        ToChanges(all),
+        all.Changes.Where(row => row.IsArriving).Sum(row => row.Bytes),
+        [.. all.Changes.Where(row => row.IsSkipped).Select(row => row.Package).Distinct()]);
 
     /// <summary>Downloads exactly these versions. dnf checks their signatures, as gpgcheck says.</summary>
     public static void Download(IEnumerable<InstalledPackage> packages, string folder)

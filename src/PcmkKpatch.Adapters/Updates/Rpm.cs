@@ -13,6 +13,11 @@ internal static class Rpm
         ? packages
         : throw new ToolFailedException("rpm --query --all", 0, "it lists no packages");
 
+    /// <summary>The package that has installed this file, in its exact version. Null if none has.</summary>
+    public static string? FindOwner(string path) =>
+        PackageId.ParseAll(Tool.TryRun("rpm", ["--query", "--queryformat", PackageId.Format, "--file", path]).Output)
+            is [var owner] ? owner.ToString() : null;
+
     /// <summary>The package in each file.</summary>
     public static IReadOnlyList<(string Path, InstalledPackage Package)> ReadFiles(IReadOnlyList<string> files)
     {

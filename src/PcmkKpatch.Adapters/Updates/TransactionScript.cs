@@ -3,8 +3,8 @@ using System.Globalization;
 namespace PcmkKpatch.Updates;
 
 /// <summary>
-/// The shell script that installs the downloaded packages. It needs nothing of pcmk-kpatch, which may be among them,
-/// and it prints straight to the disk, so nothing is lost if the node loses its power.
+/// The shell script that installs the downloaded packages, or calls your hook. It needs nothing of pcmk-kpatch, which
+/// may be updated, and it prints straight to the disk, so nothing is lost if the node loses its power.
 /// </summary>
 internal static class TransactionScript
 {
@@ -42,6 +42,9 @@ internal static class TransactionScript
             (["rpm", "--upgrade", "--noscripts", .. again], Find(isPatch: true, isBeside: false)));
     }
 
+    public static IEnumerable<string[]> ToCall(HookCall call) =>
+        [["export", .. call.Variables.Select(pair => $"{pair.Key}={pair.Value}")], [call.Program, call.Argument]];
+
     /// <summary>The log exists before the first change, and the exit code only after all are on the disk.</summary>
     public static string Text(UpdateFolder folder, string attempt, IEnumerable<string[]> commands)
     {
@@ -73,22 +76,26 @@ internal static class TransactionScript
         if (!int.TryParse(text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out var code)
             || code is > 128 and <= 128 + 64)
             return new(TransactionState.Interrupted);
-        if (!FactReader.Try(() => FindErrors(File.ReadLines(log), code)).IsKnown(out var errors, out var unknown))
+        if (!FactReader.Try(() => FindErrors(log, code)).IsKnown(out var errors, out var unknown))
             throw new ToolFailedException(log, null, unknown);
         return new(TransactionState.Ended, errors.Count == 0 ? null : $"{string.Join("; ", errors)} (see {log})");
     }
 
     // If a scriptlet fails after its package was installed, dnf and rpm exit with 0.
-    private static List<string> FindErrors(IEnumerable<string> log, int exitCode)
+    private static List<string> FindErrors(string log, int exitCode)
     {
         static bool IsOfScriptlet(string line) => line.Contains("scriptlet failed", StringComparison.Ordinal)
             || (line.StartsWith("Error in ", StringComparison.Ordinal)
                 && line.Contains(" scriptlet in rpm package ", StringComparison.Ordinal));
         bool IsError(string line) => IsOfScriptlet(line)
             || (exitCode != 0 && line.StartsWith("error", StringComparison.OrdinalIgnoreCase));
-        var errors = log.Select(line => line.Trim()).Where(IsError)
+        var errors = File.ReadLines(log).Select(line => line.Trim()).Where(IsError)
             .Select(line => PlainText.Clean(line, 200)).Take(MostErrors).ToList();
-        return errors.Count == 0 && exitCode != 0 ? [$"exit code {exitCode}"] : errors;
+        if (errors.Count > 0 || exitCode == 0)
+            return errors;
+        return File.ReadLines(log).LastOrDefault(line => !string.IsNullOrWhiteSpace(line)) is { } last
+            ? [$"exit code {exitCode}: {PlainText.Clean(last.Trim(), 200)}"]
+            : [$"exit code {exitCode}"];
     }
 
     private static IEnumerable<string[]> Commands(params (string[] Start, IEnumerable<string> Files)[] commands) =>

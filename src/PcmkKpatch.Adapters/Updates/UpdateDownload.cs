@@ -2,7 +2,8 @@ namespace PcmkKpatch.Updates;
 
 /// <summary>Gets this node ready for a request: downloads its packages, and tests their transaction.</summary>
 /// <param name="folder">The empty folder for the packages.</param>
-internal sealed class UpdateDownload(string folder)
+/// <param name="approved">The file that the request names, if it names one and this node has it.</param>
+internal sealed class UpdateDownload(string folder, Approval? approved = null)
 {
     // Pacemaker stores the CIB on the same file system, and never writes it again after a failure.
     private const long Reserve = 64L << 20;
@@ -19,7 +20,9 @@ internal sealed class UpdateDownload(string folder)
     private PreparedUpdate Download(UpdateRequest request, string running, bool withPatch)
     {
         var dnf = new DnfUpdate();
-        var preview = dnf.Preview(running, request.Kernel, request.IsSecurityOnly, withPatch);
+        var preview = request.Kind == UpdateKind.Approved
+            ? dnf.Preview(running, request.Kernel, approved ?? throw new FormatException("its approved file differs"))
+            : dnf.Preview(running, request.Kernel, request.Kind == UpdateKind.Security, withPatch);
         List<InstalledPackage> wanted = [.. preview.Changes.Select(change => change.New).OfType<InstalledPackage>()];
         if (wanted.Count > 0)
         {

@@ -42,7 +42,19 @@ internal sealed class Updater : IUpdater
     public void StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair)
     {
         var files = ListFiles(Paths.Downloads);
-        var commands = isRepair ? TransactionScript.ToRepair(files, prepared) : TransactionScript.ToInstall(files);
+        Start(attempt, isRepair ? TransactionScript.ToRepair(files, prepared) : TransactionScript.ToInstall(files));
+    }
+
+    public void StartHook(string attempt, HookCall call)
+    {
+        if (AdminProgram.FindWhyNoHook(call.Program) is { } problem)
+            throw new ToolFailedException("the hook", null, problem);
+        RootOnly.CreateFolder(Paths.Updates);
+        Start(attempt, TransactionScript.ToCall(call));
+    }
+
+    private void Start(string attempt, IEnumerable<string[]> commands)
+    {
         var script = TransactionScript.Text(_folder, attempt, commands);
         Files.WriteDurably(Paths.Transaction, Encoding.UTF8.GetBytes(script));
         Files.Delete(Paths.Repair);

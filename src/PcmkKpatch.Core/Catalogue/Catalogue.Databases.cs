@@ -12,6 +12,17 @@ public static partial class Catalogue
             + "tried again",
     };
 
+    public static readonly IssueKind PgsqlLockFile = new(
+        "pgsql.lock-file",
+        "{node} runs the primary of {resource}. After its drain you will be needed, because it does not start again "
+            + "before its lock file is removed")
+    {
+        Command = "pcs resource update kpatch hook=/usr/share/pcmk-kpatch/hooks/pgsql",
+        IsSettable = true,
+        Level = GateLevel.Warn,
+        Severity = Severity.Warning,
+    };
+
     // SAP HANA with system replication
 
     public static readonly IssueKind HanaScaleOut = new(

@@ -11,7 +11,12 @@ public static partial class Catalogue
     public static readonly IssueKind UpdateNoDnf = new(
         "update.no-dnf",
         "{node} cannot be updated, because {reason}",
-        "update its packages in another way. With reboot=yes, pcmk-kpatch then reboots into a new kernel");
+        "have a hook do it: pcmk-kpatch update --hook. One for apt is in /usr/share/pcmk-kpatch/hooks");
+
+    public static readonly IssueKind UpdateNoHook = new(
+        "update.no-hook",
+        "the hook is to do the work, but {node} has none",
+        "set the parameter hook; see /usr/share/pcmk-kpatch/docs/hooks.md");
 
     public static readonly IssueKind UpdateOlderNode = new(
         "update.older-node",
@@ -20,7 +25,7 @@ public static partial class Catalogue
 
     public static readonly IssueKind UpdatePreparing = new(
         "update.preparing",
-        "the nodes download and compare the packages of the update",
+        "the nodes get ready for the update",
         "wait. To withdraw the update: pcmk-kpatch update --cancel")
     { IsNormal = true, EndsForAllNodes = true };
 
@@ -55,8 +60,8 @@ public static partial class Catalogue
     public static readonly IssueKind UpdateIncomplete = new(
         "update.incomplete",
         "{node} stays out of the cluster, because its update is incomplete: {reason}",
-        "on {node}, fix the cause. Then install the packages once more, and let the run continue: pcmk-kpatch update "
-            + "--repair. Only if you have repaired them by hand, run there instead: pcmk-kpatch abort");
+        "on {node}, fix the cause. Then repeat the update there, and let the run continue: pcmk-kpatch update "
+            + "--repair. Only if you have repaired it by hand, run there instead: pcmk-kpatch abort");
 
     public static readonly IssueKind UpdateNotJoined = new(
         "update.not-joined",

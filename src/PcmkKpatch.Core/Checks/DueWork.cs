@@ -25,10 +25,16 @@ public static class DueWork
     public static IReadOnlyList<DueTask> Read(
         Policy policy, KernelView kernel, NodePorts ports, Func<UpdateRequest?> readRequest)
     {
-        var patch = ports.Kernel.Choose(policy.Patch, kernel.Release);
-        return ReadUpdate(readRequest(), kernel, ports) is { } update
-            ? [update, .. Find(update.NewKernel is null ? ReadReboot(policy, kernel, ports) : null, patch, kernel)]
-            : Find(ReadReboot(policy, kernel, ports), patch, kernel);
+        var patch = ports.ChoosePatch(policy, kernel.Release);
+        if (ReadUpdate(readRequest(), kernel, ports) is { } update)
+        {
+            var reboot = update.NewKernel is null ? ReadReboot(policy, kernel, ports) : null;
+            return [update, .. Find(reboot, patch, kernel)];
+        }
+
+        var due = Find(ReadReboot(policy, kernel, ports), patch, kernel);
+        var wait = due.Count == 0 ? new FollowingChecks(ports, policy).FindWait() : null;
+        return wait is null ? due : [new() { Unusable = wait }];
     }
 
     private static DueTask? ReadUpdate(UpdateRequest? request, KernelView kernel, NodePorts ports)
@@ -37,6 +43,13 @@ public static class DueWork
             return null;
         if (request.IsRefused)
             return new() { Unusable = Catalogue.UpdateRefused.With(request.RefusedBy, request.Reason) };
+        if (request is { IsAgreed: true, IsByHook: true })
+        {
+            // This kernel is what the trial under load asks for. The run finds out later which one it really gets.
+            var expected = request.Kernel.Length > 0 ? request.Kernel : kernel.Release;
+            return new() { NewKernel = new(kernel.Release, expected) { Update = PackageUpdate.OfHook(request) } };
+        }
+
         var prepared = request.IsAgreed ? ports.Updater.ReadPrepared(request.Id) : null;
         if (prepared is null || (prepared.Changes.Count == 0 && kernel.Release == request.Kernel))
             return new() { Unusable = Catalogue.UpdatePreparing.With() };

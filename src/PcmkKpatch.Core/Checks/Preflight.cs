@@ -18,6 +18,9 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
 
         // May this node load the patch?
         new(Scope.Patch, Always, on => PatchChecks.Check(on.Patch!, on.Kernel, on.Ports.Probation.ReadQuarantined())),
+        new(Scope.Patch, Always, on => Selection.Of(on.Policy, on.Ports).CheckApproved(on.Patch!)),
+        new(Scope.Patch, Stage.Acquire, on => on.CheckAge()),
+        new(Scope.Reboot, Stage.Acquire, on => on.Following.CheckReboot(on.NewKernel!, () => on.Cluster)),
         new(Scope.Patch, Stage.Acquire | Stage.Gate, on => KernelChecks.CheckSupport(on.Kernel.Support, on.Patch)),
 
         // May a run start at this time? The window comes last: if you must act, you learn it before the window opens.
@@ -52,6 +55,7 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
         new(Scope.Reboot, Stage.Gate | Stage.Load, on => RebootSafety.Check(on.Ports, on.Cluster, on.Node, on.Drain)),
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckReturn()),
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckHana()),
+        new(Scope.Node, Stage.Gate, on => ReplicaChecks.CheckLockFile(on.Node, on.Cluster, on.Policy, on.Drain)),
         new(Scope.Node, Stage.Risk, on => on.CheckOthers()),
         new(Scope.Node, Stage.Risk, on => on.CheckFencing()),
         new(Scope.Node, Stage.Risk, on => QuorumChecks.Check(on.Ports.Forecast, on.Cluster)),
@@ -186,6 +190,11 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     private IEnumerable<Issue> UnlessUpdating(Func<IEnumerable<Issue>> check) =>
         NewKernel!.Update is null ? check() : [];
 
+    private FollowingChecks Following => new(Ports, Policy);
+
+    private IEnumerable<Issue> CheckAge() =>
+        (Following.FindObstacle(() => Cluster) ?? Selection.Of(Policy, Ports).FindWait(Patch!)) is { } why ? [why] : [];
+
     private IEnumerable<Issue> CheckSameKernel() => RebootChecks.CheckSameKernel(NewKernel!, Cluster);
 
     // If you start a run by hand, or request a new update, you have fixed what made the last run fail.
@@ -266,14 +275,16 @@ public sealed record Preflight(NodePorts Ports, Policy Policy, string Node, Mome
     // because only the last answer is kept. If no patch for the new kernel is known, the check above reports that.
     private IEnumerable<Issue> CheckChosenPatch()
     {
+        if (NewKernel!.Update is { IsByHook: true })
+            return [];
         var choice = NewKernel is { Update: not null, Patch: { } downloaded }
             ? new PatchChoice.Found(downloaded)
-            : Ports.Kernel.Choose(Policy.Patch, NewKernel!.To);
+            : Ports.ChoosePatch(Policy, NewKernel!.To);
         // Such a patch is never loaded, so the node would return without one.
         if (choice is PatchChoice.Found { Module: var patch } && patch.Release == NewKernel.To)
         {
             return PatchChecks.CheckTrust(patch, Kernel, Ports.Probation.ReadQuarantined())
-                .Concat(CheckQuarantine(patch));
+                .Concat(CheckQuarantine(patch)).Concat(Selection.Of(Policy, Ports).CheckApproved(patch));
         }
 
         return NewKernel.Update is null && Ports.BootLoader.FindWhyNoPatches(NewKernel.To) is null

@@ -17,6 +17,13 @@ public static class ReplicaChecks
             ? Explain(issue, node, view, mayStop)
             : issue);
 
+    /// <summary>The agent pgsql does not start an old primary before somebody has removed its lock file.</summary>
+    public static IEnumerable<Issue> CheckLockFile(string node, ClusterView view, Policy policy, DrainMode drain) =>
+        policy.Hook is not null || drain == DrainMode.None ? [] : view.Resources
+            .Where(resource => resource.Promoted && resource.Nodes.Contains(node)
+                && resource.Agent.EndsWith(":pgsql", StringComparison.Ordinal))
+            .Select(resource => Catalogue.PgsqlLockFile.With(node, resource.Id));
+
     private static Issue Explain(Issue stranded, string node, ClusterView view, IReadOnlyCollection<string> mayStop)
     {
         bool IsHere(string name) => name == node || view.Resources.Any(

@@ -80,7 +80,9 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
         Verdict.ResourcesMissing => "see which resources did not return, and fix that: crm_mon -1rf",
         Verdict.DrainFailed => "see which resources did not move, and fix that: pcmk-kpatch report",
         Verdict.NotPersisted => $"on {node}, see why the patch is not loaded at boot: pcmk-kpatch check",
-        Verdict.UpdateFailed => $"on {node}, see what dnf has reported, and fix that: pcmk-kpatch report",
+        Verdict.UpdateFailed => $"on {node}, see what was reported, and fix that: pcmk-kpatch report",
+        Verdict.HookFailed => $"on {node}, see the calls of the hook: journalctl -u pcmk-kpatch-run. Do by hand what "
+            + "it could not do",
         Verdict.JournalLost => $"on {node}, check the disk: df -h /var/lib/pcmk-kpatch",
         _ => "see what has happened, and fix its cause: pcmk-kpatch report",
     };

@@ -51,6 +51,9 @@ public static class UpdateChecks
                 other.Node, theirs.Name, theirs.Version, node, afterwards[theirs.Name].Distinct().ToList())));
     }
 
+    public static Issue? CheckHook(Policy policy, string node) =>
+        policy.Hook is null ? Catalogue.UpdateNoHook.With(node) : null;
+
     /// <summary>
     /// Days may have passed since the download. The transaction must still install exactly what is missing: dnf would
     /// also go back from a newer version that you have installed since.

@@ -20,6 +20,9 @@ public static class AttributeNames
     /// <summary>Before an update: the versions that the node is about to install. Private, too.</summary>
     public const string Update = "kpatch-update";
 
+    /// <summary>The digests of the approved file, and of the one that is old enough. Private, too.</summary>
+    public const string Approved = "kpatch-approved";
+
     /// <summary>The running kernel.</summary>
     public const string Kernel = "kpatch-kernel";
 

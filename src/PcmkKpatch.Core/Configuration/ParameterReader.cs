@@ -6,7 +6,6 @@ internal sealed class ParameterReader(Func<string, string?> value)
 {
     // The longest path that the kernel accepts (PATH_MAX).
     private const int LongestPath = 4095;
-    private static readonly TimeSpan s_longestTime = TimeSpan.FromHours(24);
     private readonly List<string> _errors = [];
 
     /// <summary>Reads a value. What it returns has the plain form as its text.</summary>
@@ -45,28 +44,29 @@ internal sealed class ParameterReader(Func<string, string?> value)
         return Plain[parameter.Name] = isTooLong ? text.Replace('\n', ';') : plain;
     }
 
-    public string? Program(Parameter parameter)
+    public string? Program(Parameter parameter, string what = "a program")
     {
         var path = Text(parameter, (string text, out string? problem) =>
         {
-            problem = ReadPath(text) is null ? "write the absolute path of a program" : null;
+            problem = ReadPath(text) is null ? $"write the absolute path of {what}" : null;
             return ReadPath(text);
         });
         return path.Length > 0 ? path : null;
     }
 
-    public TimeSpan Duration(Parameter parameter, int leastSeconds)
+    public TimeSpan Duration(Parameter parameter, int leastSeconds, int mostDays = 1)
     {
+        var (longest, most) = (TimeSpan.FromDays(mostDays), mostDays == 1 ? "24h" : $"{mostDays}d");
         var text = ValueOf(parameter);
         var read = Durations.Read(text, out var problem);
-        if (read is { } time && time.TotalSeconds >= leastSeconds && time <= s_longestTime)
+        if (read is { } time && time.TotalSeconds >= leastSeconds && time <= longest)
         {
             Plain[parameter.Name] = Durations.IsPlain(text) ? text : Durations.Write(time);
             return time;
         }
 
-        problem ??= read > s_longestTime ? "that is too long" : "that is too short";
-        Reject(parameter, text, $"{problem}; write a time from {leastSeconds}s to 24h, for example 90s or 10min");
+        problem ??= read > longest ? "that is too long" : "that is too short";
+        Reject(parameter, text, $"{problem}; write a time from {leastSeconds}s to {most}, for example 90s or 10min");
         return TimeSpan.Zero;
     }
 

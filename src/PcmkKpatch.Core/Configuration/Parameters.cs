@@ -186,14 +186,36 @@ public static class Parameters
         + "event belongs to a run, PCMK_KPATCH_RUN, PCMK_KPATCH_PHASE, PCMK_KPATCH_VERDICT and PCMK_KPATCH_PATCH "
         + "describe it. If an administrator caused it, PCMK_KPATCH_BY has the name. Empty: no such program.");
 
+    private static readonly Parameter s_hook = new(
+        "hook", "", "your own program that acts before and after a drain",
+        "The absolute path of your own program that is called four times in each run and rehearsal, with the argument "
+        + "before-drain, drained, before-return and after-return. It may change things, and a call may come twice. If "
+        + "the first call was made, the last one comes too. A call is killed after drain_timeout, or if a service "
+        + "needs the drained node. Any exit code but 0 halts the rollout. The last line of its output is reported. "
+        + "PCMK_KPATCH_NODE, PCMK_KPATCH_RUN, PCMK_KPATCH_TASK, PCMK_KPATCH_PATCH and PCMK_KPATCH_VERDICT describe "
+        + "the run. Programs for PostgreSQL and apt are in /usr/share/pcmk-kpatch/hooks. Empty: no such program.");
+
+    private static readonly Parameter s_approved = new(
+        "approved", "", "file that says what is installed and loaded",
+        "The absolute path of a file that \"pcmk-kpatch approve\" has printed on your test cluster. It must be the "
+        + "same on all nodes. This cluster then installs and loads exactly that: the live patch, and with a reboot "
+        + "the kernel and the packages. It never downgrades a package, and never loads a patch that the file rejects. "
+        + "Empty: the newest patch is loaded.");
+
+    private static readonly Parameter s_minAge = new(
+        "min_age", "0", "how old a patch or an approved file must be",
+        "How long a patch waits after a node has first seen it, for example 7d. With approved: how long the test "
+        + "cluster must have run what the file says. The newest one that is old enough is taken. \"pcmk-kpatch "
+        + "expedite\" skips the wait. 0: no wait." + Times);
+
     private static readonly Lazy<Policy> s_defaults = new(() => Parse(_ => null, out _)!);
 
     /// <summary>All parameters, in the order of the metadata. Most clusters need only the first line.</summary>
     public static IReadOnlyList<Parameter> All { get; } =
     [
         s_patch, s_window, s_soak, s_healthCheck, s_rollback, s_allowStranded, s_notify, s_reboot,
-        s_blackout, s_timeZone, s_order, s_pause, s_persist, s_drain, s_loader, s_gates, s_gateCommand,
-        s_drainTimeout, s_transitionTimeout, s_confirmTimeout, s_probation, s_retryDelay,
+        s_blackout, s_timeZone, s_order, s_pause, s_persist, s_drain, s_loader, s_gates, s_gateCommand, s_hook,
+        s_approved, s_minAge, s_drainTimeout, s_transitionTimeout, s_confirmTimeout, s_probation, s_retryDelay,
     ];
 
     public static Policy Defaults => s_defaults.Value;
@@ -257,6 +279,12 @@ public static class Parameters
     /// <summary>The value of the parameter patch that names exactly this file.</summary>
     public static string PatchOf(string path) => path.Replace("%", "%%", StringComparison.Ordinal);
 
+    /// <summary>Like the value "package", but for exactly this package. You cannot write that.</summary>
+    public static string PatchIn(string package) => $"{Package}:{package}";
+
+    /// <summary>The package in a value of <see cref="PatchIn"/>; null for any other value.</summary>
+    public static string? PackageOf(string patch) => patch.Split(':', 2) is [Package, var package] ? package : null;
+
     private static Policy Read(ParameterReader reader) => new()
     {
         Patch = reader.Text(s_patch, ReadPatch),
@@ -282,6 +310,9 @@ public static class Parameters
         Gates = reader.Text(s_gates, GateLevels.Parse),
         GateCommand = reader.Program(s_gateCommand),
         Notify = reader.Program(s_notify),
+        Hook = reader.Program(s_hook),
+        Approved = reader.Program(s_approved, "a file"),
+        MinAge = reader.Duration(s_minAge, leastSeconds: 0, mostDays: 365),
     };
 
     private static string? ReadPatch(string text, out string? problem)

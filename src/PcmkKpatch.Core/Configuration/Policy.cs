@@ -21,6 +21,11 @@ public sealed record Policy
     /// <summary>"installed", "package" or the path of a module, with %k for the kernel's release.</summary>
     public required string Patch { get; init; }
 
+    /// <summary>The path of the file that says what may be installed and loaded; null for none.</summary>
+    public string? Approved { get; init; }
+
+    public TimeSpan MinAge { get; init; }
+
     public Loader Loader { get; init; }
 
     public DrainMode Drain { get; init; }
@@ -73,13 +78,17 @@ public sealed record Policy
     /// <summary>The path of the administrator's own program for events; null for none.</summary>
     public string? Notify { get; init; }
 
+    /// <summary>The path of the administrator's own program that acts around a drain; null for none.</summary>
+    public string? Hook { get; init; }
+
     /// <summary>
     /// Longer than any run takes if nothing is wrong: the limits of all phases with a trial under load, the package
     /// manager's and the loader's, and a reserve. After this time the worker that holds the token must be hanging. It
     /// cannot report that itself, because the agent is stopped on a node in standby.
     /// </summary>
     public TimeSpan LongestRun => DrainTimeout + TransitionTimeout + (2 * Soak) + (2 * ConfirmTimeout) + Pause
-        + TimeSpan.FromMinutes(30) + (Reboot == KernelReboot.No ? TimeSpan.Zero : LongestBoot);
+        + TimeSpan.FromMinutes(30) + (Reboot == KernelReboot.No ? TimeSpan.Zero : LongestBoot)
+        + (Hook is null ? TimeSpan.Zero : 4 * DrainTimeout);
 
     /// <summary>Large servers check their memory for half an hour before they boot.</summary>
     public static TimeSpan LongestBoot => TimeSpan.FromMinutes(45);
@@ -129,7 +138,7 @@ public sealed record Policy
     public IEnumerable<(string Parameter, string Path)> ListPrograms()
     {
         (string Parameter, string? Path)[] all =
-            [("health_check", HealthCheck), ("gate_command", GateCommand), ("notify", Notify)];
+            [("health_check", HealthCheck), ("gate_command", GateCommand), ("notify", Notify), ("hook", Hook)];
         return all.Where(program => program.Path is not null).Select(program => (program.Parameter, program.Path!));
     }
 

@@ -88,6 +88,10 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event NodeRebooted = new(
         "ffbe4fd730d645c9a402851128522136", "node-rebooted", NoticeLevel.Notice);
 
+    /// <summary>The run succeeded: the hook has done its work on request, and the node is back in service.</summary>
+    public static readonly Event NodeMaintained = new(
+        "5d0c8e1b7a4f4c39b6e2a9d47f13c860", "node-maintained", NoticeLevel.Notice);
+
     /// <summary>The rehearsal succeeded on the node.</summary>
     public static readonly Event NodeRehearsed = new(
         "8d506d835e4347bcb21731951634625c", "node-rehearsed", NoticeLevel.Notice);

@@ -71,6 +71,12 @@ public interface IHost
     /// <returns>Null if the run may begin, otherwise the reason.</returns>
     string? RunGateCommand(string command, string release, PatchModule? module);
 
+    /// <summary>Runs your hook. Does not throw.</summary>
+    /// <param name="call">The program, and what it is told.</param>
+    /// <param name="limit">After this time, it is killed.</param>
+    /// <param name="mustEnd">Is asked every few seconds. If it returns true, the program is killed.</param>
+    HookAnswer RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd);
+
     /// <summary>How the cluster software starts on this node. Does not throw.</summary>
     /// <param name="units">The systemd units that only the cluster may start.</param>
     ClusterStart ReadClusterStart(IReadOnlyList<string> units);

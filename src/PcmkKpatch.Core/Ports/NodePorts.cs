@@ -23,4 +23,5 @@ public sealed record NodePorts(
     IPatchCopies Copies,
     IUpdates Updates,
     IUpdater Updater,
-    IClusterSoftware Software);
+    IClusterSoftware Software,
+    ICandidates Candidates);

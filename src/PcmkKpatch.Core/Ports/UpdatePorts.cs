@@ -50,6 +50,9 @@ public interface IUpdater
     /// <param name="isRepair">Installs all of them once more, whatever the RPM database says.</param>
     void StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair);
 
+    /// <summary>The same for a call of your hook, which then counts as the transaction.</summary>
+    void StartHook(string attempt, HookCall call);
+
     Transaction ReadTransaction(string attempt);
 
     /// <summary>You have typed "update --repair", and no transaction was started since.</summary>

@@ -80,17 +80,21 @@ public sealed partial class NodeRun
     // A reboot and a patch may be due. If the patch only waits for its window, report what prevents the reboot. But do
     // not ask you yet whether to reboot: after the load, the node checks again whether that can wait.
     private static Issue ChooseReported(Issue ofReboot, Issue ofPatch) =>
-        ScheduleChecks.IsOfTimetable(ofPatch.Id) && ofReboot.Id != Catalogue.RebootNeedUnknown.Id ? ofReboot : ofPatch;
+        (ScheduleChecks.IsOfTimetable(ofPatch.Id) && ofReboot.Id != Catalogue.RebootNeedUnknown.Id)
+        || ofReboot.Id == Catalogue.UpdateRefused.Id || ofPatch.Id == Catalogue.ApprovedPending.Id
+            ? ofReboot
+            : ofPatch;
 
     // Choose the patch for the new kernel now. With patch=package this asks dnf, which may take minutes and needs the
     // network, so it must not happen while the node is drained.
-    private KernelChange? WithPatch(KernelChange? planned, Policy policy) => planned is null
-        ? null
-        : planned with { Patch = planned.Patch ?? ChoosePatch(policy, planned.To) };
+    private KernelChange? WithPatch(KernelChange? planned, Policy policy) =>
+        planned is null or { Update.IsByHook: true }
+            ? planned
+            : planned with { Patch = planned.Patch ?? ChoosePatch(policy, planned.To) };
 
     // Null if there is none, or if it is unusable.
     private PatchModule? ChoosePatch(Policy policy, string release) =>
-        (ports.Kernel.Choose(policy.Patch, release) as PatchChoice.Found)?.Module;
+        (ports.ChoosePatch(policy, release) as PatchChoice.Found)?.Module;
 
     private Run WithRequestedRehearsal(Run run)
     {
@@ -113,7 +117,8 @@ public sealed partial class NodeRun
         // While the window is closed, there is time for everything but what you have just requested.
         var isClosed = run.Rehearsal is null && issue.Id != Catalogue.UpdatePreparing.Id
             && run.Policy.Timetable().Open(Now.Wall) is null;
-        var poll = isClosed || ScheduleChecks.IsOfTimetable(issue.Id) ? s_windowPoll : s_idlePoll;
+        var isLong = isClosed || ScheduleChecks.IsOfTimetable(issue.Id) || issue.Id == Catalogue.ScheduleMinAge.Id;
+        var poll = isLong ? s_windowPoll : s_idlePoll;
         // Before the first rollout, it is normal that none is allowed. Later, something has deleted the token. A run
         // that you started by hand before the first rollout had a token of its own.
         var isFirstRollout = issue.Id == Catalogue.TokenMissing.Id

@@ -8,6 +8,8 @@ public sealed partial class NodeRun
     private static readonly TimeSpan s_standbyTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan s_publishTimeout = TimeSpan.FromSeconds(2);
 
+    private const string AfterFailedHook = "do by hand what the hook could not do. Then: pcmk-kpatch resume";
+
     // PAF recommends a monitor every 15 seconds.
     private static readonly TimeSpan s_primaryMonitor = TimeSpan.FromSeconds(20);
 
@@ -174,6 +176,9 @@ public sealed partial class NodeRun
 
         if (IsOverdue(run))
             return GiveUpWaiting(run, missing);
+        // What the hook could not do may be why they do not return.
+        if (run.Hook is { HasFailed: true })
+            return StepResult.WaitForYou(run, poll, NodeState.JoinRemedy(run.Reason, AfterFailedHook));
         return run.FenceWarning is { } warning
             ? StepResult.WaitForYou(run, poll, $"{run.Node} returns to service, because of this: {warning}")
             : StepResult.Wait(run, poll, $"waiting for the resources: {missing}");

@@ -135,6 +135,8 @@ public sealed partial class NodeRun
         // A partition may have brought our standby back.
         if (ports.Cluster.ReadStandby().IsOurs)
             return GoTo(run, Phase.Unstandby);
+        if (run.Hook is { IsOver: false })
+            return GoTo(run, Phase.AfterReturn);
         if (ChooseDefaultKernel(run) is { } step)
             return step;
         Probation.SetEnd(run, AwaitsTrial);

@@ -58,7 +58,8 @@ public sealed partial class NodeRun
         // This may ask dnf about the next kernel.
         run = run.Rehearsal is null ? run : NoteWhatARunWouldMeet(run, warnings, preflight);
         var view = ports.Cluster.Read();
-        if ((AskAgainIfChanged(run, preflight.Cluster, view) ?? WaitBeforeDrain(run, view)) is { } again)
+        var again = AskAgainIfChanged(run, preflight.Cluster, view) ?? WaitBeforeDrain(run, view) ?? BeginHook(run);
+        if (again is not null)
             return again;
         if (run.Rehearsal is null && !new PatchKeeper(ports).PrepareRun(run, kernel))
             return Fail(run, Verdict.Refused, "the patch was removed or replaced after the run had taken the token");
@@ -106,7 +107,7 @@ public sealed partial class NodeRun
     {
         if (run.NewKernel is null)
             return null;
-        var due = DueWork.Find(reboot: null, ports.Kernel.Choose(run.Policy.Patch, kernel.Release), kernel);
+        var due = DueWork.Find(reboot: null, ports.ChoosePatch(run.Policy, kernel.Release), kernel);
         var checks = PreflightOf(run with { NewKernel = null }, kernel) with { NeedsToken = false };
         return DueWork.Choose(due, task => checks.For(task).Ask(Stage.Acquire).Refusal).Chosen is not null
             ? StepResult.AtOnce(run with { NewKernel = null }) with { Message = $"not rebooted: {why}" }
@@ -165,7 +166,7 @@ public sealed partial class NodeRun
         List<Issue> issues =
             [.. warnings, .. realRun.Find(Scope.Patch, Stage.Gate), .. realRun.Find(Scope.Reboot, Stage.Gate)];
         issues.AddRange(due.Select(task => task.Unusable).OfType<Issue>());
-        if (realRun.NewKernel?.Update is { } update
+        if (realRun.NewKernel?.Update is { IsByHook: false } update
             && UpdateChecks.CheckTransaction(ports.Updater, update.Id, run.Node) is { } ofUpdate)
             issues.Add(ofUpdate);
         // A reboot always drains the node, and gates cannot switch off all of its checks.

@@ -227,7 +227,14 @@ public sealed partial class NodeRun
     private static Run Succeed(Run run)
     {
         run = run with { SoakLeft = TimeSpan.Zero };
-        var updated = run.Update is { } update ? $"has updated {update.Describe()}, " : "";
+        if (run.Update is { SkipsReboot: true })
+            return run with { Verdict = Verdict.Maintained, Reason = $"the hook has done its work on {run.Node}" };
+        var updated = run.Update switch
+        {
+            { IsByHook: true } => "has had the hook do its work, ",
+            { } update => $"has updated {update.Describe()}, ",
+            null => "",
+        };
         var kernel = run.NewKernel is { } change ? $"{run.Node} {updated}runs {change.To}" : "";
         if (run.Patch is not { } patch)
             return run with { Verdict = Verdict.Rebooted, Reason = kernel };

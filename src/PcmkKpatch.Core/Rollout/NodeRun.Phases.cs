@@ -11,6 +11,13 @@ public sealed partial class NodeRun
             Limit = (_, _) => s_idleTimeout,
             IsPublishedAtOnce = true,
         },
+        new(Phase.BeforeDrain, (on, run) => on.CallBeforeDrain(run))
+        {
+            // Only the gate leads there.
+            IsSkipped = _ => true,
+            Limit = (_, run) => run.Policy.DrainTimeout,
+            IsPublishedAtOnce = true,
+        },
         new(Phase.Standby, (on, run) => on.Standby(run))
         {
             IsSkipped = run => run.FoundInStandby || run.Drain == DrainMode.None,
@@ -30,6 +37,13 @@ public sealed partial class NodeRun
             IsSkipped = run => run.Trial is not { IsDrained: true, Step: not TrialStep.Passed },
             Limit = (_, run) => run.Trial!.Since - run.PhaseSince + FindStepLimit(run, run.Trial),
         },
+        new(Phase.Drained, (on, run) => on.CallDrained(run))
+        {
+            // On request, phase update makes this call.
+            IsSkipped = run => run.Hook is null || run.Update is { IsByHook: true },
+            Limit = (_, run) => run.Policy.DrainTimeout,
+            IsPublishedAtOnce = true,
+        },
         new(Phase.Leave, (on, run) => on.Leave(run))
         {
             IsSkipped = run => run.Update is null,
@@ -46,7 +60,7 @@ public sealed partial class NodeRun
         new(Phase.Reboot, (on, run) =>
             run.Update is null ? on.TryUnlessEnded(run, on.Reboot) : on.RebootAfterUpdate(run))
         {
-            IsSkipped = run => run.NewKernel is null,
+            IsSkipped = run => run.NewKernel is null or { Update.SkipsReboot: true },
             Limit = (_, run) => TimeLeftToDrain(run) + (run.NewKernel!.IsRebootRequested ? s_rebootTimeout : s_minute),
             IfOverdue = (on, run, overdue) => on.EndReboot(run, overdue.Reason),
             IsPublishedAtOnce = true,
@@ -101,6 +115,13 @@ public sealed partial class NodeRun
         {
             IsSkipped = run => run.Update is not { IsAway: true },
         },
+        new(Phase.BeforeReturn, (on, run) => on.CallBeforeReturn(run))
+        {
+            IsSkipped = run => run is not { Hook.IsOver: false, DrainSince: not null },
+            Limit = (_, run) => run.Policy.DrainTimeout,
+            IfOverdue = (on, run, overdue) => on.EndCall(run, new HookAnswer(overdue.Error)),
+            IsPublishedAtOnce = true,
+        },
         new(Phase.Unstandby, (on, run) => on.Unstandby(run))
         {
             IsSkipped = run => run.Drain == DrainMode.None && !run.IsStandbyPending,
@@ -111,6 +132,11 @@ public sealed partial class NodeRun
             IsSkipped = run => run.IsReleaseRetry,
             Limit = (_, run) => run.Policy.ConfirmTimeout,
             IfOverdue = (on, run, overdue) => on.GiveUpWaiting(run, overdue.Error),
+            IsPublishedAtOnce = true,
+        },
+        new(Phase.AfterReturn, (on, run) => on.CallAfterReturn(run))
+        {
+            IsSkipped = run => run.Hook is not { IsOver: false },
             IsPublishedAtOnce = true,
         },
         new(Phase.Pause, (on, run) => on.Pause(run))

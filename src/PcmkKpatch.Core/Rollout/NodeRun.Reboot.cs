@@ -142,7 +142,9 @@ public sealed partial class NodeRun
                 Taint = before?.Taint ?? kernel.Taint,
             },
         });
-        return obstacle is null ? next : next with { Message = $"this run loads no patch: {obstacle}" };
+        return obstacle is null || run.Update is { IsByHook: true }
+            ? next
+            : next with { Message = $"this run loads no patch: {obstacle}" };
     }
 
     // Null if the patch can be loaded now. Otherwise the node returns without it.

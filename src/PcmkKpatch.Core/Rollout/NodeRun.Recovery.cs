@@ -15,6 +15,7 @@ public sealed partial class NodeRun
             HealthBaseline = null,
             // The boot has removed the lockspace that the warning was about.
             FenceWarning = null,
+            Hook = before.Phase.CallsHook() ? before.Hook! with { Boots = before.Hook.Boots + 1 } : before.Hook,
         };
         var quarantined = Probation.QuarantineAfterBoot(run);
         // It only waited for its turn.

@@ -15,6 +15,8 @@ public sealed partial class NodeRun
     {
         if (run.Update is not { IsTested: false } update)
             return null;
+        if (update.IsByHook)
+            return UpdateChecks.CheckHook(run.Policy, run.Node) is { } unset ? Refuse(run, unset) : null;
         return UpdateChecks.CheckTransaction(ports.Updater, update.Id, run.Node) is { } issue
             ? Refuse(run, issue)
             : GoTo(run.With(update with { IsTested = true }), Phase.Gate);
@@ -56,15 +58,18 @@ public sealed partial class NodeRun
     {
         var attempt = $"{run.Id}-{run.Update!.Repairs}";
         var transaction = ports.Updater.ReadTransaction(attempt);
-        var progress = $"installing {run.Update.Describe()}";
+        var progress = DescribeWork(run);
         return transaction.State switch
         {
             TransactionState.NotStarted when Elapsed(run) <= s_startTimeout => StartTransaction(run, attempt),
-            TransactionState.NotStarted => VerifyUpdate(run, "dnf was not started"),
+            TransactionState.NotStarted when run.Update.Repairs == 0 =>
+                Fail(run, Verdict.UpdateFailed, $"nothing was changed on {run.Node}: the transaction was not started"),
+            TransactionState.NotStarted => LeaveIncomplete(run, "the repair was not started"),
             TransactionState.Running when Elapsed(run) <= s_longTransaction => StepResult.Wait(run, s_poll, progress),
             TransactionState.Running => StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy(
                 $"{progress} takes more than an hour", "see what it waits for: systemctl status pcmk-kpatch-update")),
             TransactionState.Interrupted => LeaveIncomplete(run, "the transaction was interrupted"),
+            TransactionState.Ended when run.Update.IsByHook => EndWorkOfHook(run, transaction.Error),
             TransactionState.Ended => VerifyUpdate(run, transaction.Error),
         };
     }
@@ -78,8 +83,25 @@ public sealed partial class NodeRun
             return WaitForStop(run);
         }
 
-        ports.Updater.StartTransaction(attempt, ReadPrepared(run), isRepair: run.Update!.Repairs > 0);
-        return StepResult.Wait(run, s_poll, $"installing {run.Update.Describe()}");
+        if (run.Update!.IsByHook)
+            ports.Updater.StartHook(attempt, HookCall.Of(run, Phase.Drained));
+        else
+            ports.Updater.StartTransaction(attempt, ReadPrepared(run), isRepair: run.Update.Repairs > 0);
+        return StepResult.Wait(run, s_poll, DescribeWork(run));
+    }
+
+    private static string DescribeWork(Run run) => run.Update!.IsByHook
+        ? $"calling {HookCall.Of(run, Phase.Drained)}"
+        : $"installing {run.Update.Describe()}";
+
+    // Nothing tells what a hook that has failed has left behind.
+    private StepResult EndWorkOfHook(Run run, string? error)
+    {
+        if (error is not null)
+            return LeaveIncomplete(run, $"the hook {HookCall.Of(run, Phase.Drained)} has failed: {error}");
+        var planned = run.NewKernel!;
+        var next = run.Update!.SkipsReboot ? null : ports.BootLoader.ReadNextKernel().OrNull();
+        return ContinueUpdated(run with { NewKernel = planned with { To = next ?? planned.From } }, error: null);
     }
 
     private PreparedUpdate ReadPrepared(Run run) => ports.Updater.ReadPrepared(run.Update!.Id)
@@ -105,7 +127,14 @@ public sealed partial class NodeRun
                 : LeaveIncomplete(run, error is null ? problem.ToString() : $"{problem}; {error}");
         }
 
+        return ContinueUpdated(run, error);
+    }
+
+    private StepResult ContinueUpdated(Run run, string? error)
+    {
         run = run.With(run.Update! with { IsInstalled = true });
+        if (run.Update!.SkipsReboot)
+            return GoToNext(run);
         if ((error ?? PrepareBootLoader(run.NewKernel!) ?? FindMissingModules(run)) is not { } failure)
             return GoToNext(run with { NewKernel = WithRebootRequested(run.NewKernel!) });
         KeepOldKernel(run);
@@ -135,7 +164,11 @@ public sealed partial class NodeRun
     }
 
     // The new kernel may have no initramfs. If this fails, the old one can still be chosen at the console.
-    private void KeepOldKernel(Run run) => _ = ports.BootLoader.SetDefault(run.NewKernel!.From);
+    private void KeepOldKernel(Run run)
+    {
+        if (!run.Update!.SkipsReboot)
+            _ = ports.BootLoader.SetDefault(run.NewKernel!.From);
+    }
 
     // The reboot has nothing to check any more, unless you have started the cluster since.
     private StepResult RebootAfterUpdate(Run run)

@@ -80,7 +80,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         return run.Phase switch
         {
             // Nothing was changed yet, or the node is back in service.
-            _ when run.Phase == Phase.Gate || !run.Phase.IsOutOfService() => GoTo(run, Phase.Release),
+            Phase.Gate or Phase.BeforeDrain => GoTo(run, Phase.Release),
+            _ when !run.Phase.IsOutOfService() => GoTo(run, Phase.Release),
             Phase.Trial when !run.Trial!.IsDrained => GoTo(run, Phase.Release),
             // First remove what the loader left in the kernel. If it is unknown whether it was started, look there.
             Phase.Load when Probation.WasStarted(run) != false => ReverseFailedLoad(run),
@@ -98,7 +99,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         Fail(run with { RefusedBy = issue.Id }, Verdict.Refused, issue.ToString());
 
     private static bool IsKernelUnsafe(Run run) => run.Rehearsal is null
-        && run.Phase is Phase.Rejoin or Phase.Reverse or Phase.Verify or Phase.Soak
+        && run.Phase is Phase.Rejoin or Phase.Reverse or Phase.Verify or Phase.Soak or Phase.BeforeReturn
         && run.Verdict is Verdict.Unhealthy or Verdict.ReversalStalled;
 
     // A run that failed returns its node to service like any other.

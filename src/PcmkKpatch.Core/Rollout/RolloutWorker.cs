@@ -105,13 +105,15 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
     {
         var run = new NodeRun(ports, clock);
         var isKernelUntouched = before is { Phase: Phase.Standby or Phase.Drain or Phase.Trial or Phase.Install }
+            or { Phase: Phase.Drained }
             or { Phase: Phase.Reboot, NewKernel.IsRebootRequested: false }
             or { Phase: Phase.Leave, Update.IsAway: false };
-        if (isKernelUntouched && step.Run!.Phase != Phase.Unstandby && run.EndIfOverdue(before, failure) is { } end)
+        var isReturning = step.Run!.Phase is Phase.BeforeReturn or Phase.Unstandby;
+        if (isKernelUntouched && !isReturning && run.EndIfOverdue(before, failure) is { } end)
             step = WithPhaseStart(end, before);
         // Nobody publishes that the node returns, so do not wait for that.
-        if (step.Run is { Phase: Phase.Unstandby } back)
-            _ = run.Step(back with { PhaseSince = TimeSpan.Zero });
+        if (step.Run is { Phase: Phase.BeforeReturn or Phase.Unstandby } back)
+            _ = run.Step(back with { Phase = Phase.Unstandby, PhaseSince = TimeSpan.Zero });
         return step;
     }
 

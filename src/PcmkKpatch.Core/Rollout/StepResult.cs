@@ -152,11 +152,11 @@ public static class StepNotices
         if (step.PreviousRun is { } before)
         {
             var isBeginning = before.Phase == Phase.Gate && run.Verdict == Verdict.Undecided;
-            if (isBeginning && run.Phase is not (Phase.Gate or Phase.Trial or Phase.Release))
+            if (isBeginning && run.Phase is not (Phase.Gate or Phase.BeforeDrain or Phase.Trial or Phase.Release))
                 return (Event.RunStarted, DescribeTask(run));
             if (before.Phase == Phase.Drain
                 && run.Phase is Phase.Trial or Phase.Leave or Phase.Reboot or Phase.Install or Phase.Load
-                    or Phase.Verify)
+                    or Phase.Drained or Phase.Verify)
                 return (Event.NodeDrained, "the node is drained");
             if (before.Phase == Phase.Verify && run.Phase == Phase.Soak)
                 return (Event.PatchInForce, $"{run.Patch!.Name} is in force");
@@ -173,6 +173,8 @@ public static class StepNotices
     {
         if (run.Rehearsal is not null)
             return "the rehearsal begins";
+        if (run.Update is { IsByHook: true } request)
+            return $"the run begins: the hook{(request.SkipsReboot ? "" : ", and a reboot")}";
         if (run.Update is { } update)
             return $"the run begins: update {update.Describe()}, and reboot into {run.NewKernel!.To}";
         return $"the run begins: {(run.NewKernel is { } kernel ? $"reboot into {kernel.To}" : run.Patch!.Name)}";
@@ -184,6 +186,8 @@ public static class StepNotices
             return Event.NodePatched;
         if (run.Verdict == Verdict.Rebooted)
             return Event.NodeRebooted;
+        if (run.Verdict == Verdict.Maintained)
+            return Event.NodeMaintained;
         if (run.Verdict == Verdict.Rehearsed)
             return Event.NodeRehearsed;
         if (step.IsRolloutHalted)

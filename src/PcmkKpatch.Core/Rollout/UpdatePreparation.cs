@@ -12,6 +12,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
     /// <summary>Makes at most one change. The next step reads again what is left to do.</summary>
     public void Step(Policy policy)
     {
+        new Following(ports, policy).Step();
         if (ports.Updates.Read() is not { IsRefused: false } request || !request.IsOpenOn(Node))
         {
             CleanUp();
@@ -41,7 +42,13 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
     private UpdateRequest? WatchAgreed(UpdateRequest request, Run? last)
     {
         if (HasUpdated(last, request))
-            return request.WithDone(Node);
+        {
+            var kernel = request.Kernel.Length > 0 ? request.Kernel : ports.Kernel.Read().Release;
+            return (request with { Kernel = kernel }).WithDone(Node);
+        }
+
+        if (request.IsByHook)
+            return request;
         if (!ports.Updater.HasDownloads() || ports.Updater.ReadPrepared(request.Id) is not { Problem: null } prepared)
             return request.WithRefusal(Node, Catalogue.UpdateLost.With(Node).ToString());
         var hasNothingToDo = prepared.Changes.Count == 0 && ports.Kernel.Read().Release == request.Kernel;
@@ -50,7 +57,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
 
     // If the node has gone back to its old kernel, it tries again after you have resumed the rollout.
     private bool HasUpdated(Run? run, UpdateRequest request) => run?.Update is { IsRebooted: true } update
-        && update.Id == request.Id && ports.Kernel.Read().Release == request.Kernel;
+        && update.Id == request.Id && ports.Kernel.Read().Release == run.NewKernel!.To;
 
     private UpdateRequest Prepare(UpdateRequest request, Policy policy)
     {
@@ -60,6 +67,8 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
             return request.WithRefusal(Node, $"{late} did not get ready in {UpdateRequest.TimeToPrepare.Hours} hours");
         }
 
+        if (request.IsByHook)
+            return ReadyUnless(request, UpdateChecks.CheckHook(policy, Node) ?? FindWhyNoReboot(policy));
         // One for an earlier request ends by itself.
         if (ports.Updater.IsPreparing())
             return request;
@@ -91,10 +100,12 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
         }
 
         var issues = UpdateChecks.CheckVersions(Node, ports.Updater.ReadInstalled(), prepared, others);
-        return (issues.FirstOrDefault() ?? FindWhyNoReboot(policy)) is { } issue
-            ? request.WithRefusal(Node, $"{issue}; {issue.Command ?? issue.Remedy}")
-            : request.WithReady(Node);
+        return ReadyUnless(request, issues.FirstOrDefault() ?? FindWhyNoReboot(policy));
     }
+
+    private UpdateRequest ReadyUnless(UpdateRequest request, Issue? issue) => issue is null
+        ? request.WithReady(Node)
+        : request.WithRefusal(Node, $"{issue}; {issue.Command ?? issue.Remedy}");
 
     // Otherwise this node would wait for you when the others are updated already. What is unknown is asked again then.
     private Issue? FindWhyNoReboot(Policy policy)

@@ -67,7 +67,7 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
         // A node only asks for the token if something is due.
         _ when RunPhase is not null || Cause.StartsWith("token.", StringComparison.Ordinal) => true,
         "due" or Waiting or "refused" or "agent-stopped" or "drain-failed" => true,
-        "idle" or "patched" or "rebooted" => false,
+        "idle" or "patched" or "rebooted" or "maintained" => false,
         _ => null,
     };
 

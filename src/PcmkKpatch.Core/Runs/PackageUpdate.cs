@@ -54,6 +54,12 @@ public sealed record PreparedUpdate(string Id)
 /// <param name="HasPacemaker">Pacemaker is among them.</param>
 public sealed record PackageUpdate(string Id, int Packages, bool HasPacemaker)
 {
+    /// <summary>Your hook does the work, instead of dnf.</summary>
+    public bool IsByHook { get; init; }
+
+    /// <summary>The cluster is started again without a reboot.</summary>
+    public bool SkipsReboot { get; init; }
+
     /// <summary>The run has tested the transaction again, with the token.</summary>
     public bool IsTested { get; init; }
 
@@ -63,10 +69,10 @@ public sealed record PackageUpdate(string Id, int Packages, bool HasPacemaker)
     /// <summary>How often you have had the transaction repeated.</summary>
     public int Repairs { get; init; }
 
-    /// <summary>The RPM database has all packages.</summary>
+    /// <summary>The RPM database has all packages, or the hook has succeeded.</summary>
     public bool IsInstalled { get; init; }
 
-    /// <summary>The node has booted with them, into the planned kernel.</summary>
+    /// <summary>The node has booted with them, into the planned kernel, or need not boot.</summary>
     public bool IsRebooted { get; init; }
 
     /// <summary>The run has failed, and its node must stay in standby when it has joined again.</summary>
@@ -74,6 +80,13 @@ public sealed record PackageUpdate(string Id, int Packages, bool HasPacemaker)
 
     public static PackageUpdate Of(PreparedUpdate prepared) => new(
         prepared.Id, prepared.Changes.Count, HasPacemaker: prepared.Changes.Any(change => change.Name == "pacemaker"));
+
+    /// <summary>The hook may well update Pacemaker.</summary>
+    public static PackageUpdate OfHook(UpdateRequest request) => new(request.Id, Packages: 0, HasPacemaker: true)
+    {
+        IsByHook = true,
+        SkipsReboot = request.Kind == UpdateKind.Hook,
+    };
 
     public static string Count(int packages) => packages == 1 ? "1 package" : $"{packages} packages";
 

@@ -14,6 +14,9 @@ public enum Phase
     /// <summary>Checks again whether the run may start, and notes which resources are active.</summary>
     Gate,
 
+    /// <summary>Calls the hook, if one is set. Then the run passes the gate again.</summary>
+    BeforeDrain,
+
     /// <summary>Puts the node in standby, unless drain=none is set.</summary>
     Standby,
 
@@ -23,10 +26,13 @@ public enum Phase
     /// <summary>Waits until a patched node has carried services for soak, once in a rollout.</summary>
     Trial,
 
+    /// <summary>Calls the hook on the drained node.</summary>
+    Drained,
+
     /// <summary>Stops the cluster on the drained node, if you have requested an update.</summary>
     Leave,
 
-    /// <summary>Installs the packages of the update, and verifies them in the RPM database.</summary>
+    /// <summary>Installs and verifies the packages of the update, or has the hook do its work.</summary>
     Update,
 
     /// <summary>Keeps the node out of the cluster, because its update is incomplete: you must act.</summary>
@@ -59,11 +65,17 @@ public enum Phase
     /// <summary>Starts the cluster on the node again, if its update has ended without a reboot.</summary>
     Join,
 
+    /// <summary>Calls the hook before the node returns to service, also after a failure.</summary>
+    BeforeReturn,
+
     /// <summary>Ends the standby that the run has set, also after a failure.</summary>
     Unstandby,
 
     /// <summary>Waits until all resources that were active before are active again.</summary>
     Confirm,
+
+    /// <summary>Calls the hook for the last time, also after a failure.</summary>
+    AfterReturn,
 
     /// <summary>Checks the node with its resources, for pause or for the rest of a soak that ended early.</summary>
     Pause,
@@ -85,6 +97,9 @@ public static class Phases
     /// <summary>The node is out of service, or may be in a moment. Only one node may be.</summary>
     public static bool IsOutOfService(this Phase phase) =>
         phase is (>= Phase.Gate and <= Phase.Unstandby) or Phase.Parked;
+
+    public static bool CallsHook(this Phase phase) =>
+        phase is Phase.BeforeDrain or Phase.Drained or Phase.BeforeReturn or Phase.AfterReturn;
 }
 
 /// <summary>How a run ended, or will end.</summary>
@@ -162,13 +177,20 @@ public enum Verdict
 
     /// <summary>The packages of an update were not installed, or only in part, or a scriptlet failed.</summary>
     UpdateFailed,
+
+    /// <summary>A call of the hook failed, or did not end in time.</summary>
+    HookFailed,
+
+    /// <summary>The hook has done its work on request, and the node is healthy. It was not rebooted.</summary>
+    Maintained,
 }
 
 /// <summary>What follows from a verdict.</summary>
 public static class Verdicts
 {
     /// <summary>True if the node is now as it should be.</summary>
-    public static bool IsSuccess(this Verdict verdict) => verdict is Verdict.Patched or Verdict.Rebooted;
+    public static bool IsSuccess(this Verdict verdict) =>
+        verdict is Verdict.Patched or Verdict.Rebooted or Verdict.Maintained;
 
     /// <summary>True if the run ended without a problem, also if it was a rehearsal.</summary>
     public static bool IsSuccessOrRehearsed(this Verdict verdict) =>
@@ -178,8 +200,8 @@ public static class Verdicts
     /// True if no node starts another run until an administrator resumes the rollout. Only failures before the kernel
     /// was changed, which a later run may not have, do not halt it.
     /// </summary>
-    public static bool Halts(this Verdict verdict) => verdict is not (Verdict.Patched or Verdict.Rebooted
-        or Verdict.Refused or Verdict.AgentStopped or Verdict.DrainFailed or Verdict.Rehearsed or Verdict.Cancelled);
+    public static bool Halts(this Verdict verdict) => !verdict.IsSuccessOrRehearsed()
+        && verdict is not (Verdict.Refused or Verdict.AgentStopped or Verdict.DrainFailed or Verdict.Cancelled);
 
     /// <summary>
     /// True if the node waits for retry_delay before it tries again. It does not wait after the agent was stopped: that

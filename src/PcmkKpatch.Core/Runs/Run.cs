@@ -40,6 +40,9 @@ public sealed record Run
     /// <summary>Which rehearsal this is, and its notes; null for a real run.</summary>
     public RehearsalNotes? Rehearsal { get; init; }
 
+    /// <summary>Your hook; null if the run has not come to its first call, or if there is none.</summary>
+    public HookCalls? Hook { get; init; }
+
     /// <summary>The kernel into which the run reboots the node; null if it does not.</summary>
     public KernelChange? NewKernel { get; init; }
 

@@ -73,7 +73,7 @@ public sealed record RunSummary
 
     public TimeSpan Took => Ended - Began;
 
-    public bool IsGood => Verdict == Runs.Verdict.Patched.Word() || Verdict == Runs.Verdict.Rebooted.Word();
+    public bool IsGood => EnumText.Parse<Verdict>(Verdict)?.IsSuccess() == true;
 
     /// <summary>The run left the kernel unchanged, and the node tries again later.</summary>
     public bool IsPostponed => Verdict == Runs.Verdict.Refused.Word()

@@ -1,5 +1,24 @@
 namespace PcmkKpatch.Core.Schedule;
 
+/// <summary>What an update does on each node.</summary>
+public enum UpdateKind
+{
+    /// <summary>dnf installs all updates.</summary>
+    All,
+
+    /// <summary>dnf installs the security updates.</summary>
+    Security,
+
+    /// <summary>Your hook does the work.</summary>
+    Hook,
+
+    /// <summary>The same, and then the node reboots.</summary>
+    HookAndReboot,
+
+    /// <summary>dnf installs exactly the versions of the approved file. A node has requested that.</summary>
+    Approved,
+}
+
 /// <summary>
 /// Your request to update the packages of all nodes, and how far the nodes have come. It is one value in the CIB, and
 /// is only changed by compare-and-set.
@@ -19,10 +38,17 @@ public sealed record UpdateRequest
     /// <summary>Identifies the update. A node takes part in each only once.</summary>
     public required string Id { get; init; }
 
-    /// <summary>Only security updates are installed.</summary>
-    public bool IsSecurityOnly { get; init; }
+    public UpdateKind Kind { get; init; }
 
-    /// <summary>The release of the kernel that all nodes run afterwards.</summary>
+    /// <summary>That of the approved file. Empty for the other kinds.</summary>
+    public string Digest { get; init; } = "";
+
+    public bool IsByHook => Kind is UpdateKind.Hook or UpdateKind.HookAndReboot;
+
+    /// <summary>
+    /// The release of the kernel that all nodes run afterwards. With the hook, it is empty until the first node is
+    /// done, and then that of this node.
+    /// </summary>
     public required string Kernel { get; init; }
 
     /// <summary>The nodes that take part.</summary>
@@ -58,11 +84,13 @@ public sealed record UpdateRequest
     public IReadOnlyList<string> Open => [.. Nodes.Except(Done)];
 
     /// <summary>The exact text in the CIB. Requests with the same text are equal.</summary>
-    public string Text => _unreadable ?? $"update v1 id={CibText.Escape(Id)} only={(IsSecurityOnly ? "security" : "")}"
+    public string Text => _unreadable ?? $"update v1 id={CibText.Escape(Id)}"
+        + $" only={(Kind == UpdateKind.All ? "" : Kind.Word())}"
         + $" kernel={CibText.Escape(Kernel)} nodes={CibText.List(Nodes)}"
         + $" by={CibText.Escape(By[..Math.Min(By.Length, LongestName)])} since={CibText.Of(Since)}"
         + $" ready={CibText.List(Ready)} done={CibText.List(Done)}"
-        + $" refused={CibText.Escape(RefusedBy)} why={CibText.Escape(Reason)}";
+        + $" refused={CibText.Escape(RefusedBy)} why={CibText.Escape(Reason)}"
+        + (Digest.Length > 0 ? $" digest={CibText.Escape(Digest)}" : "");
 
     /// <summary>Reads a request. Never throws: unknown text gives a request that <see cref="IsUnreadable"/>.</summary>
     public static UpdateRequest Parse(string text)
@@ -71,7 +99,8 @@ public sealed record UpdateRequest
         var request = new UpdateRequest
         {
             Id = words.Text("id") ?? "",
-            IsSecurityOnly = words.Text("only") is not null,
+            Kind = EnumText.Parse<UpdateKind>(words.Text("only") ?? "") ?? UpdateKind.All,
+            Digest = words.Text("digest") ?? "",
             Kernel = words.Text("kernel") ?? "",
             Nodes = words.List("nodes"),
             By = words.Text("by") ?? "",
@@ -83,7 +112,7 @@ public sealed record UpdateRequest
         };
         // The id becomes a file name, and the kernel an argument of dnf.
         var isUsable = request.Id.Length > 0 && request.Id.All(char.IsAsciiLetterOrDigit)
-            && request.Kernel.Length > 0 && char.IsAsciiDigit(request.Kernel[0]);
+            && (request.Kernel is [var first, ..] ? char.IsAsciiDigit(first) : request.IsByHook);
         return isUsable && request.Text == text
             ? request
             : new UpdateRequest { Id = "", Kernel = "", Nodes = [], By = "", Since = default, _unreadable = text };

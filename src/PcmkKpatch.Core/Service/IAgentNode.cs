@@ -42,6 +42,9 @@ public interface IAgentNode
     /// <summary>It is time to ask dnf about that kernel again.</summary>
     bool IsPackageQueryDue(string release);
 
+    /// <summary>See <see cref="Selection.IsOpen"/>.</summary>
+    bool IsApprovalOpen(Policy policy);
+
     void ForgetPackageQuery();
 
     /// <summary>Starts a tool. False if it does not answer soon.</summary>

@@ -104,6 +104,7 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
     {
         var isNewPhase = step.Run?.Phase != step.PreviousRun?.Phase;
         var mayTakeLong = isNewPhase && step.Run is { Phase: Phase.Gate or Phase.Install or Phase.Load }
+            or { Phase: Phase.BeforeDrain or Phase.Drained or Phase.BeforeReturn or Phase.AfterReturn }
             or { Phase: Phase.Confirm, Policy.HealthCheck: not null };
         if (step.After < s_shortestVisible && !mayTakeLong && !_isFailurePublished)
             return;

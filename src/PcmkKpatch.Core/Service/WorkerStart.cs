@@ -12,7 +12,9 @@ internal static class WorkerStart
         || seen.Due.Count > 0
         || seen.Cib.Update?.IsOpenOn(node.Host.Node) == true
         // Only the worker asks dnf, because that takes longer than an operation may.
-        || (Parameters.IsPackage(seen.Policy.Patch) && node.IsPackageQueryDue(seen.Kernel.Release))
+        || (seen.Policy.Approved is null
+            ? Parameters.IsPackage(seen.Policy.Patch) && node.IsPackageQueryDue(seen.Kernel.Release)
+            : node.IsApprovalOpen(seen.Policy))
         // The worker deletes its file, unless the patch still waits for its trial under load.
         || (node.ReadProbation() is { } probation && !(probation.EndsAt > node.Uptime))
         // This node holds the token but has no run. That happens if an old CIB was pushed from a file. All other nodes

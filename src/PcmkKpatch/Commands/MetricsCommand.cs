@@ -98,7 +98,7 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
 
     private PatchState ReadPatchState(Policy policy, KernelView view)
     {
-        var state = PatchStates.Check(kernel.Choose(policy.Patch, view.Release), view);
+        var state = PatchStates.Check(new Selection(policy, kernel, new Candidates()).Choose(view.Release), view);
         // While dnf fails, no newer patch is found.
         if (state is not (PatchState.Due or PatchState.Unusable)
             && Packages.LastingProblem(policy.Patch, view.Release) is { } problem)

@@ -76,7 +76,7 @@ internal sealed class NodePlanner(
                 return plan with { Due = true, NewKernel = plan.Kernel ?? "", Update = "" };
             if (Update is { IsAgreed: true } && Update.IsOpenOn(node.Name))
                 return plan with { Due = true, NewKernel = Update.Kernel, Update = Update.Id };
-            var due = PublishedWork.IsDue(node, release => ports.Kernel.Choose(policy.Patch, release));
+            var due = PublishedWork.IsDue(node, release => ports.ChoosePatch(policy, release));
             // The result of a rehearsal says nothing of a reboot.
             var newKernel = NodeState.Parse(node.State).IsDue == false ? null : FindNewKernel(node);
             return plan with { Due = newKernel is null ? due : true, NewKernel = newKernel };

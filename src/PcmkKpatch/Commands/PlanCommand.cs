@@ -241,6 +241,16 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         }
     }
 
+    // If the file cannot be read, a check reports that.
+    private static string? DescribeUntested(Policy policy)
+    {
+        if (policy.Approved is not { } path || new Candidates().ReadApproved(path).OrNull() is not { } file)
+            return null;
+        return FactReader.Try(() => file.FindUntested(Rpm.ReadInstalled())).OrNull() is { Count: > 0 } names
+            ? $"not tested, because {path} lacks them or has older versions: {string.Join(", ", names)}"
+            : null;
+    }
+
     private static IEnumerable<string> Notes(bool isStarted, Policy policy, ClusterView view, NodePlanner planner)
     {
         if (!isStarted)
@@ -249,7 +259,9 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             yield return UpdateOffer.NoEarlyReturn;
         if (policy.HealthCheck is { } check)
             yield return $"{check} was not run. A run does that";
-        if (Parameters.IsPackage(policy.Patch))
+        if (DescribeUntested(policy) is { } untested)
+            yield return untested;
+        if (Parameters.IsPackage(policy.Patch) && policy.Approved is null)
             yield return "the newest package is the one that dnf reported last. A run asks dnf again";
         foreach (var problem in policy.NodeOrder().Problems(view))
             yield return problem;

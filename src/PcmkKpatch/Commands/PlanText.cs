@@ -102,7 +102,7 @@ internal static class PlanText
 
         var due = node.Due switch
         {
-            true when node.Update is not null => $"an update and a reboot into {node.NewKernel} are due",
+            true when node.Update is not null => "the requested update is due",
             true when node.NewKernel is { } kernel => $"a reboot into {kernel} is due",
             true => $"{node.DuePatch ?? "a patch"} is due",
             false => "no patch is due",

@@ -19,9 +19,10 @@ internal static class PrepareUpdateCommand
         // If this is killed, it is not started again and again.
         var prepared = new PreparedUpdate(request.Id);
         folder.Write(prepared with { Problem = $"the download broke off: journalctl -u {Updater.PreparationUnit}" });
+        var approved = new Candidates().ReadKept().FirstOrDefault(kept => kept.Id == request.Digest)?.Approval;
         prepared = FindObstacle(services.Host.Node) is { } problem
             ? prepared with { Problem = problem }
-            : new UpdateDownload(Paths.Downloads).Prepare(
+            : new UpdateDownload(Paths.Downloads, approved).Prepare(
                 request, services.Kernel.Read().Release, WantsPatch(services.Host.ReadPolicy()));
         folder.Write(prepared);
         Terminal.Print(prepared.Problem ?? $"ready to update {PackageUpdate.Of(prepared).Describe()}");

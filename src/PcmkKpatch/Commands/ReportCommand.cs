@@ -65,6 +65,7 @@ internal sealed class ReportCommand(IHost host, IKernel kernel)
     private PatchModule? ReadNewestPatch()
     {
         var policy = host.ReadPolicy() ?? Parameters.Defaults;
-        return kernel.Choose(policy.Patch, kernel.Read().Release) is PatchChoice.Found(var module) ? module : null;
+        var choice = new Selection(policy, kernel, new Candidates()).Choose(kernel.Read().Release);
+        return choice is PatchChoice.Found(var module) ? module : null;
     }
 }

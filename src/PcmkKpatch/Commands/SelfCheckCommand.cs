@@ -97,7 +97,7 @@ internal static class SelfCheck
     public static IEnumerable<Issue> FindInPatch(NodePorts ports, Policy policy)
     {
         var kernel = ports.Kernel.Read();
-        if (DueWork.Find(reboot: null, ports.Kernel.Choose(policy.Patch, kernel.Release), kernel) is not [var task])
+        if (DueWork.Find(reboot: null, ports.ChoosePatch(policy, kernel.Release), kernel) is not [var task])
             return [];
         if (task.Unusable is { } unusable)
             return [unusable];
@@ -109,7 +109,7 @@ internal static class SelfCheck
     // With patch=package, the agent installs the patch.
     private static bool IsPatchMissing(NodePorts ports, Policy policy, KernelView? running) =>
         running is { } kernel && !Parameters.IsPackage(policy.Patch)
-        && FactReader.Try(() => ports.Kernel.Choose(policy.Patch, kernel.Release)).OrNull() is PatchChoice.None;
+        && FactReader.Try(() => ports.ChoosePatch(policy, kernel.Release)).OrNull() is PatchChoice.None;
 
     private static string? FindInUpdates(KernelView? running) =>
         running is null || Tool.Find("dnf") is null ? null : Dnf.FindInUpdates(running.Release);
@@ -203,7 +203,7 @@ internal static class SelfCheckCommand
     private static string CheckReboot(NodePorts ports, Policy policy)
     {
         var running = ports.Kernel.Read();
-        var choice = ports.Kernel.Choose(policy.Patch, running.Release);
+        var choice = ports.ChoosePatch(policy, running.Release);
         var isPatchDue = PatchStates.Check(choice, running) == PatchState.Due;
         var view = RebootReader.Read(running, SelfCheck.ReadMetadata(running.Release, mayDownload: true), isPatchDue);
         var need = RebootNeed.Check(view, DateOnly.FromDateTime(DateTime.UtcNow));

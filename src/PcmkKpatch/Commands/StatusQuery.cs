@@ -63,7 +63,7 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     {
         if (Cluster.Quarantines.Count == 0 || Parameters.IsPackage(Policy.Patch))
             return this;
-        var choice = FactReader.Try(() => kernel.Choose(Policy.Patch, release)).OrNull();
+        var choice = FactReader.Try(() => new Selection(Policy, kernel, new Candidates()).Choose(release)).OrNull();
         return this with { InstalledPatch = (choice as PatchChoice.Found)?.Module };
     }
 

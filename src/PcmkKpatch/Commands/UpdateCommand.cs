@@ -12,20 +12,28 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
     public static Subcommand Define(Services services)
     {
         var security = Subcommand.Flag("--security", "Only security updates");
+        var hook = Subcommand.Flag("--hook", "Have your hook do the work, instead of dnf");
+        var reboot = Subcommand.Flag("--reboot", "With --hook: reboot each node after it");
         var yes = Subcommand.Flag("--yes", "Do not ask before it begins");
         var cancel = Subcommand.Flag("--cancel", "Withdraw the request. A node that is installing finishes its run");
-        var repair = Subcommand.Flag("--repair", "Install the packages of this node once more, after that has failed");
+        var repair = Subcommand.Flag("--repair", "Repeat the update of this node, after it has failed");
         var command = new Subcommand(
             CommandGroup.Act, "update", "update the packages of all nodes, one node at a time",
-            [security, yes, cancel, repair],
+            [security, hook, reboot, yes, cancel, repair],
             parsed =>
             {
                 var update = new UpdateCommand(services, new CibUpdates());
                 if (parsed.GetValue(cancel))
                     return update.Cancel();
-                return parsed.GetValue(repair)
-                    ? UpdateRepair.Execute()
-                    : update.Begin(parsed.GetValue(security), parsed.GetValue(yes));
+                if (parsed.GetValue(reboot) && !parsed.GetValue(hook))
+                    return Terminal.Refuse("--reboot needs --hook. An update with dnf always reboots the nodes");
+                var kind = parsed switch
+                {
+                    _ when parsed.GetValue(reboot) => UpdateKind.HookAndReboot,
+                    _ when parsed.GetValue(hook) => UpdateKind.Hook,
+                    _ => parsed.GetValue(security) ? UpdateKind.Security : UpdateKind.All,
+                };
+                return parsed.GetValue(repair) ? UpdateRepair.Execute() : update.Begin(kind, parsed.GetValue(yes));
             })
         {
             Description = "Shows which packages dnf would install, which kernel would run, and what fails over, and "
@@ -34,12 +42,19 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
                 + "withdraw the request. Exit code 2 means that the update was refused.",
             Example = "pcmk-kpatch update --security",
         };
-        return command.Alone(cancel, security, yes, repair).Alone(repair, security, yes);
+        return command.Alone(cancel, security, hook, reboot, yes, repair).Alone(repair, security, hook, reboot, yes)
+            .Alone(security, hook, reboot);
     }
 
-    private int Begin(bool isSecurityOnly, bool isConfirmed)
+    private int Begin(UpdateKind kind, bool isConfirmed)
     {
-        if (DnfUpdate.FindObstacle() is { } obstacle)
+        var isByHook = kind is UpdateKind.Hook or UpdateKind.HookAndReboot;
+        var hook = services.Host.ReadPolicy()?.Hook;
+        if (isByHook && hook is null)
+            return Refuse([Catalogue.UpdateNoHook.With(services.Host.NameOfNode())]);
+        if (!isByHook && services.Host.ReadPolicy()?.Approved is { } approved)
+            return Refuse([Catalogue.ApprovedOnly.With(approved)]);
+        if (!isByHook && DnfUpdate.FindObstacle() is { } obstacle)
             return Refuse([Catalogue.UpdateNoDnf.With(services.Host.NameOfNode(), obstacle)]);
         var earlier = updates.Read();
         if (earlier is { IsRefused: false })
@@ -49,27 +64,36 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
         if (offer.FindObstacles() is { Count: > 0 } obstacles)
             return Refuse(obstacles);
 
-        Terminal.Print("Asking dnf …");
-        var (dnf, running) = (new DnfUpdate(), services.Kernel.Read().Release);
-        var kernel = dnf.ChooseKernel(running, isSecurityOnly);
-        var withPatch = PrepareUpdateCommand.WantsPatch(services.Host.ReadPolicy());
-        offer.Print(dnf.Preview(running, kernel.Release, isSecurityOnly, withPatch), kernel.Describe(running));
+        var kernel = isByHook ? "" : OfferPackages(offer, isSecurityOnly: kind == UpdateKind.Security);
+        if (isByHook)
+            offer.Print(hook!, reboots: kind == UpdateKind.HookAndReboot);
         if (!isConfirmed && !Confirmation.Ask(Console.Out))
             return Confirmation.RefuseWithout();
 
         var request = new UpdateRequest
         {
             Id = Guid.NewGuid().ToString("N")[..12],
-            IsSecurityOnly = isSecurityOnly,
-            Kernel = kernel.Release,
+            Kind = kind,
+            Kernel = kernel,
             Nodes = offer.Nodes,
             By = Caller.Name,
             Since = DateTimeOffset.UtcNow,
         };
         if (!updates.Swap(earlier, request))
             return Terminal.Refuse("another update has just been requested. See: pcmk-kpatch status");
-        Terminal.Print("It is requested, and continues after Ctrl-C. The nodes download their packages …");
+        Terminal.Print("It is requested, and continues after Ctrl-C. The nodes get ready …");
         return Follow(request, offer);
+    }
+
+    // Returns the release of the kernel.
+    private string OfferPackages(UpdateOffer offer, bool isSecurityOnly)
+    {
+        Terminal.Print("Asking dnf …");
+        var (dnf, running) = (new DnfUpdate(), services.Kernel.Read().Release);
+        var kernel = dnf.ChooseKernel(running, isSecurityOnly);
+        var withPatch = PrepareUpdateCommand.WantsPatch(services.Host.ReadPolicy());
+        offer.Print(dnf.Preview(running, kernel.Release, isSecurityOnly, withPatch), kernel.Describe(running));
+        return kernel.Release;
     }
 
     private int Follow(UpdateRequest placed, UpdateOffer offer)
@@ -95,7 +119,8 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
                 return Withdraw(request);
             if (!request.IsAgreed)
                 continue;
-            Terminal.Print($"All nodes agree on the versions. The first run begins {offer.DescribeStart()}");
+            var ready = request.IsByHook ? "are ready" : "agree on the versions";
+            Terminal.Print($"All nodes {ready}. The first run begins {offer.DescribeStart()}");
             Terminal.Print($"To follow it: pcmk-kpatch status --watch. {HowToCancel}");
             return Exit.NothingToDo;
         }
@@ -117,7 +142,9 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
             if (!updates.Swap(request, null))
                 continue;
             Terminal.Print($"withdrawn: the update that {request.By} requested at {TimeText.Utc(request.Since)}");
-            if (request.Done.Count > 0)
+            if (request.Kind == UpdateKind.Approved)
+                Terminal.Print("The nodes request it again, as it is approved. To stop them: pcmk-kpatch hold --all");
+            else if (request.Done.Count > 0)
             {
                 Terminal.Print($"{string.Join(", ", request.Done)} had it already, so the nodes may differ now. To "
                     + "update the others: pcmk-kpatch update");

@@ -11,7 +11,7 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
     private const int Indent = 9;
 
     // A run would wait for these, and so does the update.
-    private static readonly string[] s_passing = ["schedule.", "token.", "rehearsal.", "update."];
+    private static readonly string[] s_passing = ["schedule.", "token.", "rehearsal.", "update.", "approved."];
 
     /// <summary>The nodes that take part, in their likely order.</summary>
     public IReadOnlyList<string> Nodes { get; } =
@@ -53,7 +53,20 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
         if (preview.Skipped.Count > 0)
             Write("Skipped", $"{string.Join(", ", preview.Skipped)}: the new version does not fit that kernel");
         Write("Kernel", kernel);
-        Write("Order", $"{string.Join(", ", Nodes)} (likely). Each is drained once, updated and rebooted");
+        PrintCourse("updated and rebooted");
+    }
+
+    /// <param name="hook">Its path.</param>
+    /// <param name="reboots">Each node reboots after it.</param>
+    public void Print(string hook, bool reboots)
+    {
+        Write("Hook", $"{hook} drained, while the cluster is stopped on that node. It is never killed");
+        PrintCourse(reboots ? "and rebooted after the hook" : "and not rebooted");
+    }
+
+    private void PrintCourse(string afterDrain)
+    {
+        Write("Order", $"{string.Join(", ", Nodes)} (likely). Each is drained once, {afterDrain}");
         foreach (var node in plan.Nodes.Where(node => node.NotPatched is not null))
             Write("Left out", $"{node.Name}: {node.NotPatched}");
         Write("Expect", plan.Interruptions switch

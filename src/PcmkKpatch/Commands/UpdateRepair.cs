@@ -9,7 +9,8 @@ internal static class UpdateRepair
             return Terminal.Refuse(why);
         var (since, repairs) = (DateTimeOffset.UtcNow, ReadRun()!.Update!.Repairs);
         // The reboot may end this command before it has seen the result.
-        Terminal.Print("If the repair succeeds, the run continues at once, and reboots this node");
+        if (!ReadRun()!.Update!.SkipsReboot)
+            Terminal.Print("If the repair succeeds, the run continues at once, and reboots this node");
         Files.WriteDurably(Paths.Repair, []);
         Paths.Prepare();
         if (!WorkerLock.IsHeld())

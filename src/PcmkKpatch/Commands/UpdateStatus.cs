@@ -2,19 +2,19 @@ namespace PcmkKpatch.Commands;
 
 /// <summary>The requested update, for "status" and "plan".</summary>
 /// <param name="State">preparing, ready, refused or unreadable.</param>
-/// <param name="Kernel">The kernel that all nodes run afterwards.</param>
+/// <param name="Kind">all, security, hook, hook-and-reboot or approved.</param>
+/// <param name="Kernel">The kernel that all nodes run afterwards; empty if only the hook knows it.</param>
 /// <param name="Open">The nodes that are still to be updated.</param>
 /// <param name="Done">The nodes that are updated, or had nothing to do.</param>
 /// <param name="Summary">The same as a sentence.</param>
 internal sealed record UpdateStatus(
-    string State, string Id, string By, DateTime Since, bool SecurityOnly, string Kernel, IReadOnlyList<string> Open,
+    string State, string Id, string By, DateTime Since, string Kind, string Kernel, IReadOnlyList<string> Open,
     IReadOnlyList<string> Done, string Summary)
 {
     public static UpdateStatus Of(UpdateRequest request)
     {
         static string Names(IEnumerable<string> nodes) => string.Join(", ", nodes);
-        var what = $"{request.By} requested {(request.IsSecurityOnly ? "security updates" : "an update")} with kernel "
-            + $"{request.Kernel} at {TimeText.Utc(request.Since)}";
+        var what = $"{request.By} requested {Describe(request)} at {TimeText.Utc(request.Since)}";
         var (state, summary) = request switch
         {
             { IsUnreadable: true } => ("unreadable", "a newer pcmk-kpatch has requested an update: upgrade this node"),
@@ -23,9 +23,18 @@ internal sealed record UpdateStatus(
             _ => ("preparing", $"{what}; not ready yet: {Names(request.Nodes.Except(request.Ready))}"),
         };
         return new(
-            state, request.Id, request.By, request.Since.UtcDateTime, request.IsSecurityOnly, request.Kernel,
+            state, request.Id, request.By, request.Since.UtcDateTime, request.Kind.Word(), request.Kernel,
             request.Open, request.Done, summary);
     }
+
+    private static string Describe(UpdateRequest request) => request.Kind switch
+    {
+        UpdateKind.All => $"an update with kernel {request.Kernel}",
+        UpdateKind.Security => $"security updates with kernel {request.Kernel}",
+        UpdateKind.Approved => $"the approved packages with kernel {request.Kernel}",
+        UpdateKind.Hook => "a run of the hook",
+        UpdateKind.HookAndReboot => "a run of the hook with a reboot",
+    };
 
     /// <summary>What "status" says on a node whose cluster is stopped for its update.</summary>
     public static Advice ExplainOutside(LocalState here)

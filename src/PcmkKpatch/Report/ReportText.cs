@@ -150,7 +150,7 @@ internal static class ReportWords
     /// <summary>How many packages the run has updated, and where they are listed; null if it was no update.</summary>
     public static string? Packages(ReportedRun run) => run.PackageCount switch
     {
-        null => null,
+        null or 0 => null,
         { } count when run is { Packages: null, IsWhole: false } =>
             $"{PackageUpdate.Count(count)}; for the list, run on {run.Node}: pcmk-kpatch report {run.Id}",
         { } count => PackageUpdate.Count(count),

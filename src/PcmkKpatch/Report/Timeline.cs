@@ -237,6 +237,7 @@ internal sealed record PhaseKind(string Id, string Letter, string Legend, string
         new("reverse", "R", "reverse, rollback", "M0 0l8 8M8 0l-8 8", ["reverse", "rollback"]),
         new("watch", "W", "trial, verify, soak, pause", "M4 0v8", ["trial", "verify", "soak", "pause"]),
         new("confirm", "C", "confirm: resources return", "M-2 6l4 4M0 0l8 8M6-2l4 4", ["confirm"]),
+        new("hook", "H", "hook", "M2 2h4v4h-4z", ["before-drain", "drained", "before-return", "after-return"]),
         new("end", "E", "persist, release", "M1 1h2v2h-2zM5 5h2v2h-2z", ["persist", "release"]),
         new("parked", "P", "parked: waits for you", "M0 4h8M4 0v8", ["repair", "parked"]),
         Unknown,

@@ -325,7 +325,7 @@ public sealed class PreflightTests
 
     private static NodePorts PortsOf(FakeForecast forecast) => new(
         null!, null!, null!, forecast, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
-        null!, null!, null!, null!);
+        null!, null!, null!, null!, null!);
 
     /// <summary>
     /// Answers with what a test sets, by default that everything is fine. The tool of one call, or of all ("*"), can

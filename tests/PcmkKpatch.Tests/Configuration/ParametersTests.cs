@@ -85,8 +85,15 @@ public sealed class ParametersTests
     public void an_invalid_duration_is_reported(string text)
     {
         var durations = Parameters.All.Where(p => char.IsAsciiDigit(p.Default.FirstOrDefault()));
-        foreach (var parameter in durations)
+        foreach (var parameter in durations.Where(p => p.Name != "min_age"))
             ExpectError(parameter.Name, text, "10min");
+    }
+
+    [Test]
+    public void min_age_may_be_up_to_a_year([Values("366d", "5 mango", "-1")] string wrong)
+    {
+        Assert.That(Parameters.Parse(name => name == "min_age" ? "1 week" : null, out _)?.MinAge.Days, Is.EqualTo(7));
+        ExpectError("min_age", wrong, "to 365d");
     }
 
     [Test]

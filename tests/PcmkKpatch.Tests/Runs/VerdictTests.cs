@@ -21,6 +21,8 @@ public sealed class VerdictTests
     [TestCase(Verdict.Rebooted, false, false)]
     [TestCase(Verdict.RebootFailed, true, false)]
     [TestCase(Verdict.UpdateFailed, true, false)]
+    [TestCase(Verdict.HookFailed, true, false)]
+    [TestCase(Verdict.Maintained, false, false)]
     [TestCase(Verdict.Aborted, true, false)]
     [TestCase(Verdict.JournalLost, true, false)]
     [TestCase(Verdict.Rehearsed, false, false)]
@@ -30,5 +32,5 @@ public sealed class VerdictTests
         Assert.That((verdict.Halts(), verdict.DelaysNextRun()), Is.EqualTo((halts, delays)));
 
     [Test]
-    public void every_verdict_is_tested() => Assert.That(Enum.GetValues<Verdict>(), Has.Length.EqualTo(22));
+    public void every_verdict_is_tested() => Assert.That(Enum.GetValues<Verdict>(), Has.Length.EqualTo(24));
 }

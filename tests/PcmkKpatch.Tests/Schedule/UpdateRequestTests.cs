@@ -7,7 +7,7 @@ public sealed class UpdateRequestTests
     private static readonly UpdateRequest s_request = new()
     {
         Id = "3f2a",
-        IsSecurityOnly = true,
+        Kind = UpdateKind.Security,
         Kernel = "5.14.0-427.13.1.el9_4.x86_64+rt",
         Nodes = ["a", "b'\"<&"],
         By = "Änna",

@@ -1,6 +1,6 @@
 namespace PcmkKpatch.Tests.Simulation;
 
-/// <summary>The ports for an update of the packages.</summary>
+/// <summary>The ports for an update of the packages, and for the hook.</summary>
 internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
 {
     private SimPackages Packages => node.Packages;
@@ -37,6 +37,16 @@ internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
 
     void IUpdater.StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair) =>
         Call("Updater.StartTransaction", () => Packages.Start(attempt, prepared, isRepair));
+
+    void IUpdater.StartHook(string attempt, HookCall call) =>
+        Call("Updater.StartHook", () => Packages.StartHook(attempt, call));
+
+    HookAnswer IHost.RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd)
+    {
+        HookAnswer? answer = null;
+        var failure = Words("Host.RunHook", () => (answer = node.Hook.Run(call, limit, mustEnd)).Failure);
+        return new HookAnswer(failure, answer?.LastLine ?? "");
+    }
 
     Transaction IUpdater.ReadTransaction(string attempt) =>
         Call("Updater.ReadTransaction", () => Packages.Read(attempt));

@@ -83,8 +83,13 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
     {
         var kernel = node.Kernel.View();
         var reboot = DueWork.FindReboot(policy, kernel.Release, node.Disk.Boot.NextKernel, node.RebootText);
-        return (kernel, DueWork.Find(reboot, node.Disk.Choose(policy.Patch, kernel.Release), kernel));
+        var choice = policy is { Approved: null, MinAge.Ticks: 0 }
+            ? node.Disk.Choose(policy.Patch, kernel.Release)
+            : _ports.All.ChoosePatch(policy, kernel.Release);
+        return (kernel, DueWork.Find(reboot, choice, kernel));
     }
+
+    bool IAgentNode.IsApprovalOpen(Policy policy) => Selection.Of(policy, _ports.All).IsOpen;
 
     IReadOnlyList<Run> IAgentNode.ReadRehearsals() => node.Disk.Rehearsed;
 

@@ -68,6 +68,8 @@ internal sealed class SimDisk
     /// <summary>The program's own copies of patches, by their build ids.</summary>
     public Dictionary<string, PatchModule> Copies { get; } = [];
 
+    public SimCandidates Candidates { get; } = new();
+
     public Fallback? Fallback { get; set; }
 
     /// <summary>All patch files, except for the program's own copies.</summary>
@@ -75,7 +77,8 @@ internal sealed class SimDisk
         .Where(module => module.Package is null).Concat(Boot.Modules);
 
     public bool HasFile(PatchModule module) =>
-        Files.Concat(Copies.Values).Any(file => file.Path == module.Path && file.IsBuild(module.BuildId));
+        Files.Concat(Copies.Values).Concat(Candidates.Kept.Select(kept => kept.Patch).OfType<PatchModule>()).Any(
+            file => file.Path == module.Path && file.IsBuild(module.BuildId));
 
     public bool Keep(PatchModule module)
     {
@@ -108,6 +111,8 @@ internal sealed class SimDisk
         if (Unusable is { } why)
             return new PatchChoice.Unusable(why);
         var installed = release == SimKernel.Release ? Installed : InstalledForNewer;
+        if (Boot.Modules.Find(module => module.Path == patch && module.Path != installed?.Path) is { } persisted)
+            return new PatchChoice.Found(persisted);
         var isFound = patch[0] != '/' || (patch == installed?.Path && installed.Package is null);
         return isFound && installed is { } module
             ? new PatchChoice.Found(module)

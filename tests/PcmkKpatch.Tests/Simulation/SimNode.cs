@@ -20,6 +20,7 @@ internal sealed class SimNode
         Worker = new SimWorker(world, this);
         Agent = new SimAgent(world, this);
         Packages = new SimPackages(world, this);
+        Hook = new SimHook(world, this);
     }
 
     public string Name { get; }
@@ -59,6 +60,10 @@ internal sealed class SimNode
 
     /// <summary>How long health_check runs.</summary>
     public TimeSpan HealthCheckTime { get; set; }
+
+    public SimHook Hook { get; }
+
+    public SimCandidates Candidates => Disk.Candidates;
 
     /// <summary>The error that gate_command reports. Null if it succeeds.</summary>
     public string? GateCommandFailure { get; set; }

@@ -141,6 +141,18 @@ internal sealed class SimPackages(World world, SimNode node)
             node.After(TransactionTime, () => Finish(attempt, arriving, prepared, outcome));
     }
 
+    /// <summary>The hook installs what the repository has, as apt does.</summary>
+    public void StartHook(string attempt, HookCall call)
+    {
+        if (!IsInstalling && !_attempts.ContainsKey(attempt) && IsClusterBlocked && !UnitFails)
+            node.Hook.Begin(call);
+        Downloaded = [.. Offered.Select(offer => Package(offer.Key, offer.Value))];
+        // A hook checks its own work.
+        if (NextOutcome is TransactionOutcome.SkipsOne or TransactionOutcome.LeavesOld)
+            NextOutcome = TransactionOutcome.PreFails;
+        Start(attempt, new PreparedUpdate(node.Disk.Journal?.Update?.Id ?? "") { Changes = Test() }, isRepair: true);
+    }
+
     public Transaction Read(string attempt) => IsInstalling
         ? new(TransactionState.Running)
         : _attempts.GetValueOrDefault(attempt) ?? new(TransactionState.NotStarted);
@@ -151,7 +163,9 @@ internal sealed class SimPackages(World world, SimNode node)
     {
         var newer = Offered.Where(offer => Find(offer.Key) is { } old
             && string.CompareOrdinal(offer.Value, old.Version) > 0);
-        List<InstalledPackage> files = [.. newer.Select(offer => Package(offer.Key, offer.Value))];
+        var approved = node.Candidates.Kept.Find(kept => kept.Id == request.Digest)?.Approval;
+        List<InstalledPackage> files =
+            [.. approved?.FindBehind(Installed) ?? newer.Select(offer => Package(offer.Key, offer.Value))];
         if (request.Kernel != node.Kernel.Running)
             files.Add(Package("kernel", request.Kernel));
         if (OfferedPatch is { } patch)

@@ -21,8 +21,9 @@ internal sealed class SimUpdates(World world)
     }
 
     /// <summary>pcmk-kpatch update --yes.</summary>
-    public void Place(string kernel = SimKernel.NewerRelease) => Write(new UpdateRequest
+    public void Place(string kernel = SimKernel.NewerRelease, UpdateKind kind = default) => Write(new UpdateRequest
     {
+        Kind = kind,
         Id = $"update{++_requests}",
         Kernel = kernel,
         Nodes = [.. world.Nodes.Select(node => node.Name)],
@@ -59,7 +60,7 @@ internal sealed class SimUpdates(World world)
 
         var isStale = world.Nodes.Exists(node => node.Disk.Last?.RefusedBy == Catalogue.UpdateChanged.Id);
         if (Request is { } request && (request.IsRefused || isStale))
-            Place(request.Kernel);
+            Place(request.IsByHook ? "" : request.Kernel, request.Kind);
     }
 
     /// <summary>dnf remove --duplicates, and then what lets the cluster start.</summary>

@@ -178,6 +178,9 @@ internal class ForwardingHost(IHost inner) : IHost
     public virtual string? RunGateCommand(string command, string release, PatchModule? module) =>
         inner.RunGateCommand(command, release, module);
 
+    public HookAnswer RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd) =>
+        inner.RunHook(call, limit, mustEnd);
+
     public virtual ClusterStart ReadClusterStart(IReadOnlyList<string> units) => inner.ReadClusterStart(units);
 
     public virtual Issue? FindInhibitor() => inner.FindInhibitor();

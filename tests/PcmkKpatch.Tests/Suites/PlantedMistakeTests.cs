@@ -258,6 +258,8 @@ public sealed partial class PlantedMistakeTests
                     phase == Phase.Join ? TransactionOutcome.FailsAtOnce : TransactionOutcome.Killed;
                 story.World.Admin.Updates.Place();
             });
+        else if (phase.CallsHook())
+            Caught(nameof(Ending), Forgets(phase), policy: HookTests.Options.Policy);
         else if (phase == Phase.Pause)
             Caught(nameof(Ending), Forgets(phase), policy: Timing.Policy with { Pause = TimeSpan.FromSeconds(5) });
         else if (phase == Phase.Reverse)

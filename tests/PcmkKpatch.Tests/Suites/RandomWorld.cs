@@ -80,7 +80,10 @@ internal static class RandomWorld
             node.Disk.Boot.CanTryOnce &= random.Next(4) != 0;
         }
 
-        world.Admin.Updates.Place(hasNewKernel ? SimKernel.NewerRelease : SimKernel.Release);
+        if (world.Policy.Hook is not null && random.Next(2) == 0)
+            world.Admin.Updates.Place("", hasNewKernel ? UpdateKind.HookAndReboot : UpdateKind.Hook);
+        else
+            world.Admin.Updates.Place(hasNewKernel ? SimKernel.NewerRelease : SimKernel.Release);
         if (random.Next(6) == 0)
             world.After(random.Seconds(1, 60), world.Admin.Updates.Cancel);
     }
@@ -109,7 +112,7 @@ internal static class RandomWorld
             Drain = random.Next(2) == 0 ? DrainMode.Standby : Any<DrainMode>(random),
             Reboot = more.Next(3) == 0 ? KernelReboot.Yes : KernelReboot.No,
         };
-        return HasDefaults(seed) ? Parameters.Defaults : drawn;
+        return HasDefaults(seed) ? Parameters.Defaults : drawn with { Hook = seed % 3 == 0 ? SimHook.Path : null };
     }
 
     private static void DrawNodes(World world, Random random)

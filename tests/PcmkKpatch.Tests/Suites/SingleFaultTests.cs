@@ -79,6 +79,21 @@ public sealed class SingleFaultTests
     public void any_fault_at_any_port_call_of_an_update([Values] TransactionOutcome outcome) =>
         Sweep(2, LoadOutcome.Accept, s_allFaults, prepare: node => node.Packages.NextOutcome = outcome, begin: Update);
 
+    [TestCase(LoadOutcome.Accept)]
+    [TestCase(LoadOutcome.WarnInSoak)]
+    [TestCase(LoadOutcome.PanicInLoad)]
+    public void any_fault_at_any_port_call_with_a_hook(LoadOutcome outcome) =>
+        Sweep(2, outcome, s_allFaults, HookTests.Options);
+
+    [Test]
+    public void any_fault_at_any_port_call_for_an_approved_file() =>
+        Sweep(2, LoadOutcome.Accept, s_allFaults, ApprovedTests.Options, prepare: ApprovedTests.GivePackages);
+
+    [Test]
+    public void any_fault_at_any_port_call_of_a_requested_hook(
+        [Values(UpdateKind.Hook, UpdateKind.HookAndReboot)] UpdateKind kind) =>
+        Sweep(2, LoadOutcome.Accept, s_allFaults, HookTests.Options, begin: admin => admin.Updates.Place("", kind));
+
     [Test]
     public void any_fault_at_any_port_call_of_an_update_of_three_nodes_with_the_same_kernel() =>
         Sweep(3, LoadOutcome.Accept, s_allFaults, begin: admin => admin.Updates.Place(SimKernel.Release));

@@ -147,8 +147,42 @@ public sealed partial class UpdateTests
 
         story.AtPhase(story.A, Phase.Update, _ => story.A.Packages.Prepared.Clear()).UntilEnded();
 
-        ExpectOutside(story, "cannot be verified");
+        story.ExpectEnd(Verdict.UpdateFailed, TokenState.Halted);
         Assert.That(story.A.Packages.Installed, Does.Not.Contain(s_newApp));
+    }
+
+    [Test]
+    public void a_list_that_is_lost_during_the_transaction_keeps_the_node_outside()
+    {
+        var story = Requested();
+
+        story.Until(() => story.A.Packages.IsInstalling, "dnf runs").A.Packages.Prepared.Clear();
+
+        ExpectOutside(story.UntilEnded(), "cannot be verified");
+    }
+
+    [Test]
+    public void if_you_start_the_cluster_before_the_reboot_the_node_is_checked_again()
+    {
+        var story = Requested();
+        story.AtPhase(story.A, Phase.Reboot, _ => story.A.IsChangingPackages = true).UntilPhase(story.A, Phase.Reboot);
+
+        story.World.Admin.Updates.RepairByHand(story.A);
+        story.World.Run(TimeSpan.FromSeconds(10));
+        story.A.IsChangingPackages = false;
+
+        ExpectAllUpdated(story);
+    }
+
+    [Test]
+    public void a_repair_that_is_not_started_leaves_the_node_outside()
+    {
+        var story = Failing(TransactionOutcome.Killed).UntilEnded();
+
+        story.A.Packages.UnitFails = true;
+        story.World.Admin.Updates.Repair(story.A);
+
+        ExpectOutside(story.UntilEnded(), "not started");
     }
 
     [Test]

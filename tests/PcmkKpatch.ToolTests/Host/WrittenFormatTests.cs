@@ -74,7 +74,7 @@ internal sealed class WrittenFormatTests
         // The files in the folder quarantine have this format, too.
         [$"probation-{PatchProbation.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PatchProbation),
         [$"fallback-{Fallback.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Fallback),
-        ["package-1"] = () => JsonShape.Describe(Records.Default.PackageAnswer),
+        ["package-2"] = () => JsonShape.Describe(Records.Default.PackageAnswer),
         ["trial-notes-2"] = () => JsonShape.Describe(Records.Default.TrialNotes),
         ["journal-1"] = WriteJournal,
         ["first-seen-1"] = () => [s_seen.Lines.TrimEnd()],
@@ -84,6 +84,7 @@ internal sealed class WrittenFormatTests
         ["history-1"] = () => [NodeHistory.Text("n1", [s_run, Runs.Full])],
         ["history-2"] = () => [NodeHistory.Text("n1", [s_update])],
         [$"packages-{PreparedUpdate.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PreparedUpdate),
+        ["approved-1"] = WriteApproval,
         ["update-1"] = WriteUpdates,
         ["kpatch-update-1"] = () =>
         [
@@ -196,8 +197,24 @@ internal sealed class WrittenFormatTests
     private static IEnumerable<string> WriteUpdates()
     {
         var request = new UpdateRequest { Id = "u1", Kernel = "6.2", Nodes = ["n1", "n2"], By = Odd, Since = s_now };
-        var half = (request with { IsSecurityOnly = true }).WithReady("n1").WithReady("n2").WithDone("n1")!;
-        return [request.Text, half.Text, half.WithRefusal("n2", Odd).Text];
+        var half = (request with { Kind = UpdateKind.Security }).WithReady("n1").WithReady("n2").WithDone("n1")!;
+        var approved = request with { Kind = UpdateKind.Approved, Digest = "0123456789abcdef" };
+        return [.. Words<UpdateKind>(), request.Text, half.Text, half.WithRefusal("n2", Odd).Text, approved.Text];
+    }
+
+    // Nodes compare the digest, and it names the folder of the copy, which has a file for each mark.
+    private static IEnumerable<string> WriteApproval()
+    {
+        var approval = new Approval
+        {
+            Cluster = "test",
+            Since = s_now,
+            Kernel = "6.1",
+            Patch = new("kpatch_2", "00112233", "kpatch-patch-1-2.x86_64"),
+            Rejected = [new("kpatch_1", "44556677")],
+            Packages = [new("b", "1:2-1", "noarch"), new("a", "1-1", "x86_64")],
+        };
+        return [approval.Text.TrimEnd(), approval.Digest, .. Words<CandidateMark>()];
     }
 
     private static IEnumerable<string> WriteNames()
@@ -211,6 +228,7 @@ internal sealed class WrittenFormatTests
             CibAdmin.TokenId,
             CibAdmin.RehearsalId,
             CibUpdates.Id,
+            Candidates.ExpeditedId,
             CibAdmin.HoldName,
             CibAdmin.QuarantinePrefix,
             CibHistory.IdOf("node-1.ü"),

@@ -165,7 +165,7 @@ internal sealed class DnfUpdateTests
         var request = new UpdateRequest
         {
             Id = "id",
-            IsSecurityOnly = isSecurityOnly,
+            Kind = isSecurityOnly ? UpdateKind.Security : UpdateKind.All,
             Kernel = kernel,
             Nodes = ["n1"],
             By = "root",

@@ -172,6 +172,10 @@ internal abstract class Law(World world)
     }
 
     /// <summary>The cluster software starts on the node.</summary>
+    public virtual void HookCalled(SimNode node, HookCall call)
+    {
+    }
+
     public virtual void Joining(SimNode node)
     {
     }

@@ -28,6 +28,7 @@ internal sealed class LawBook(World world)
         new NoServiceDown(world),
         new NoDelayedServices(world),
         new UpdatedOutside(world),
+        new HookIsBalanced(world),
     ];
 
     public void CheckWorld()
@@ -75,6 +76,8 @@ internal sealed class LawBook(World world)
     public void WritesAttribute(SimNode node) => Each(law => law.WritesAttribute(node));
 
     public void ReadingStandby(SimNode node) => Each(law => law.ReadingStandby(node));
+
+    public void HookCalled(SimNode node, HookCall call) => Each(law => law.HookCalled(node, call));
 
     public void StandbyAsked(SimNode node, bool set) => Each(law => law.StandbyAsked(node, set));
 

@@ -12,7 +12,8 @@ internal sealed class NoLessProtected(World world) : Law(world)
 
     public override void TickBegins(SimNode node)
     {
-        if (node.Disk.Journal?.Phase is not (Phase.Gate or Phase.Drain or Phase.Trial or Phase.Install or Phase.Rejoin))
+        if (node.Disk.Journal?.Phase
+            is not (Phase.Gate or Phase.Drain or Phase.Trial or Phase.Drained or Phase.Install or Phase.Rejoin))
             return;
         _wasInForce.TryAdd(node, []);
         _wasInForce[node].AddRange(node.Kernel.View().Patches.Select(patch => patch.Name).Except(_wasInForce[node]));

@@ -101,7 +101,8 @@ internal sealed class OneNodeOnly(World world) : Law(world)
 
     // Some kernels keep a patch beneath a newer one. No service runs its code there, so that node cannot try it.
     private static bool Has(SimNode node, string subject) => node.PoweredOn && (node.Kernel.Running == subject
-        || (node.Packages.Completed is var (update, boot) && update == subject && boot < node.BootCount)
+        || (node.Packages.Completed is var (update, boot) && update == subject
+            && (boot < node.BootCount || node.Hook.Calls.Count > 0))
         || (node.Kernel.HasInForce(subject) && node.Kernel.View().InForce.Split(' ').Contains(subject)));
 
     private sealed record Change(SimNode Node, string Boot, string Subject, Run Run, TimeSpan At);

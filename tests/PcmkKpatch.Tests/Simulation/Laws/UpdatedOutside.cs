@@ -11,11 +11,11 @@ internal sealed class UpdatedOutside(World world) : Law(world)
 
     public override void StandbyAsked(SimNode node, bool set)
     {
-        if (!set || node.Disk.Journal?.Update is not { } update)
+        if (!set || node.Disk.Journal?.Update is not { IsByHook: false } update)
             return;
         var lists = World.Nodes.Select(other => other.Packages.Prepared.GetValueOrDefault(update.Id)).ToList();
         if (lists.Exists(list => list is not { Problem: null }))
-            Violated($"{node} is drained before all nodes have their packages");
+            Violated($"{node} is drained before all nodes have their packages: {World.Admin.Updates.Request}");
         var versions = lists.SelectMany(list => list!.Changes).GroupBy(change => change.Name, change => change.To);
         if (versions.FirstOrDefault(package => package.Distinct().Count() > 1) is { } differing)
             Violated($"{node} is drained although the nodes differ in {differing.Key}");
@@ -36,9 +36,13 @@ internal sealed class UpdatedOutside(World world) : Law(world)
 
     public override void UpdateChanges(SimNode node, UpdateRequest from, UpdateRequest? to)
     {
-        if (to?.Done.Contains(node.Name) == false || node.Packages.Prepared[from.Id].Changes.Count == 0)
+        // A node withdraws the request for an approved file that is outdated.
+        var isWithdrawn = to is null && from is { Kind: UpdateKind.Approved } and ({ IsRefused: true } or { Done: [] });
+        if (isWithdrawn || to?.Done.Contains(node.Name) == false
+            || (!from.IsByHook && node.Packages.Prepared[from.Id].Changes.Count == 0))
             return;
-        if (node.Packages.Completed is not var (id, boot) || id != from.Id || boot == node.BootCount)
+        if (node.Packages.Completed is not var (id, boot) || id != from.Id
+            || (boot == node.BootCount && from.Kind != UpdateKind.Hook))
             Violated($"{node} counts as updated, but has not booted with all packages");
     }
 

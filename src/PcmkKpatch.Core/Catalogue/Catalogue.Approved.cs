@@ -1,0 +1,44 @@
+namespace PcmkKpatch.Core;
+
+/// <summary>The issues of the parameters approved and min_age, and of "pcmk-kpatch approve".</summary>
+public static partial class Catalogue
+{
+    public static readonly IssueKind ScheduleMinAge = new(
+        "schedule.min-age", "{what} waits until {end} (min_age)", "for an urgent fix, run: pcmk-kpatch expedite")
+    { IsNormal = true };
+
+    public static readonly IssueKind ApprovedUnreadable = new(
+        "approved.unreadable",
+        "the approved file {path} cannot be used: {reason}",
+        "correct it, or copy it again from the test cluster: pcmk-kpatch approve")
+    { ActionRequired = true };
+
+    public static readonly IssueKind ApprovedPending = new(
+        "approved.pending", "the cluster follows a new approved file: {reason}", "wait")
+    { IsNormal = true, EndsForAllNodes = true };
+
+    public static readonly IssueKind ApprovedDiffers = new(
+        "approved.differs", "on {nodes}, {path} is not the same as on {node}", "copy the same file to all nodes")
+    { ActionRequired = true };
+
+    public static readonly IssueKind ApprovedOther = new(
+        "approved.other",
+        "{what} is not approved in {path}",
+        "run it on your test cluster, and copy the new file from there: pcmk-kpatch approve");
+
+    public static readonly IssueKind ApprovedPatchMissing = new(
+        "approved.patch-missing",
+        "the approved patch {patch} with the build id {build} is not installed, and dnf cannot install it",
+        "install it. If a newer package is installed, go back with dnf downgrade")
+    { ActionRequired = true };
+
+    public static readonly IssueKind ApprovedOnly = new(
+        "approved.only",
+        "this cluster only installs what is approved in {path}",
+        "copy a newer file there. Or stop following it: pcs resource update kpatch approved=");
+
+    public static readonly IssueKind ApproveUnfinished = new(
+        "approve.unfinished",
+        "this cluster has not finished a rollout successfully: {reason}",
+        "see what is missing: pcmk-kpatch status");
+}

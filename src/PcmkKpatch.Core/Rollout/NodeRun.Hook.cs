@@ -1,0 +1,87 @@
+namespace PcmkKpatch.Core.Rollout;
+
+/// <summary>
+/// The phases that call your hook: before-drain, drained, before-return and after-return. A call ends with the worker,
+/// and the next worker repeats it. A call that fails halts the rollout, but never keeps a node out of service.
+/// </summary>
+public sealed partial class NodeRun
+{
+    // The gate is open. Null if the drain may begin.
+    private StepResult? BeginHook(Run run) => run is { Hook: null, Policy.Hook: { } program }
+        ? GoTo(run with { Hook = new HookCalls(program) }, Phase.BeforeDrain)
+        : null;
+
+    // The hook may move services, so the run passes the gate again.
+    private StepResult CallBeforeDrain(Run run) =>
+        CallBeforeChange(run, () => Stops.FindInAnyPhase(run), () => GoTo(run, Phase.Gate));
+
+    // Each call has drain_timeout for itself.
+    private StepResult CallDrained(Run run) => CallBeforeChange(
+        run,
+        () => Stops.FindInAnyPhase(run) ?? Stops.FindBeforeChange(run, Stops.ReadWhileWaiting(run)),
+        () => ContinueToKernel(run with { DrainSince = run.DrainSince + Elapsed(run) }));
+
+    private StepResult CallBeforeChange(Run run, Func<Ending?> findEnd, Func<StepResult> next)
+    {
+        var end = findEnd();
+        if (end is not null)
+            return Fail(run, end);
+        var answer = CallHook(run, mustEnd: () => (end = findEnd()) is not null);
+        if (end is not null)
+            return Fail(run, end.Verdict, $"{end.Reason}, so {Describe(run, answer, "was ended")}");
+        return answer.Failure is { } failure
+            ? Fail(run, Verdict.HookFailed, Describe(run, answer, $"has failed: {failure}"))
+            : next() with { Message = Describe(run, answer, "has succeeded") };
+    }
+
+    private StepResult CallBeforeReturn(Run run)
+    {
+        // After a crash, the hook may need the cluster.
+        var view = Stops.ReadWhileWaiting(run);
+        if (view.Local is not { Online: true, Pending: false } && Elapsed(run) <= run.Policy.DrainTimeout / 2)
+            return StepResult.Wait(run, s_idlePoll, $"waiting until {run.Node} has joined the cluster");
+        var needed = Stops.FindNeeded(run, view);
+        bool IsNeeded() => (needed = Stops.FindNeeded(run, Stops.ReadWhileWaiting(run))) is { Count: > 0 };
+        var answer = needed is { Count: > 0 } ? new HookAnswer(null) : CallHook(run, IsNeeded);
+        var next = needed is { Count: > 0 }
+            ? GoToNext(run) with { Message = Describe(run, answer, $"gave way to {string.Join(", ", needed)}") }
+            : EndCall(run, answer);
+        // The call may have taken minutes, in which nobody has watched the kernel.
+        var isWatched = run is { HasReachedKernel: true, HealthBaseline: not null } && !IsKernelUnsafe(run);
+        return isWatched && Watch.CheckKernel(run) is { Problems.Count: > 0 } health
+            ? FailUnhealthy(run, health, "before its return")
+            : next;
+    }
+
+    private StepResult CallAfterReturn(Run run) =>
+        EndCall(run with { Hook = run.Hook! with { IsOver = true } }, CallHook(run, mustEnd: null));
+
+    // The node is on its way back, and continues in any case.
+    private StepResult EndCall(Run run, HookAnswer answer)
+    {
+        if (answer.Failure is not { } failure)
+            return GoToNext(run) with { Message = Describe(run, answer, "has succeeded") };
+        var reason = Describe(run, answer, $"has failed: {failure}");
+        return GoToNext(run with
+        {
+            Hook = run.Hook! with { HasFailed = true },
+            Verdict = run.Verdict.Halts() ? run.Verdict : Verdict.HookFailed,
+            Reason = run.Verdict.IsSuccessOrRehearsed() ? $"{reason} ({run.Reason})" : $"{run.Reason}; {reason}",
+        });
+    }
+
+    private HookAnswer CallHook(Run run, Func<bool>? mustEnd)
+    {
+        if (run.Hook!.Boots >= HookCalls.MostBoots)
+            return new HookAnswer($"not called again, because {run.Node} has booted twice during calls");
+        var left = run.Policy.DrainTimeout - Elapsed(run);
+        // The last call is owed, however long the worker was away.
+        if (left <= TimeSpan.Zero && run.Phase != Phase.AfterReturn)
+            return new HookAnswer($"it did not end within {Seconds(run.Policy.DrainTimeout)}");
+        var limit = run.Phase == Phase.AfterReturn ? run.Policy.DrainTimeout : left;
+        return ports.Host.RunHook(HookCall.Of(run, run.Phase), limit, mustEnd);
+    }
+
+    private static string Describe(Run run, HookAnswer answer, string what) =>
+        $"the hook {HookCall.Of(run, run.Phase)} {what}{(answer.LastLine.Length > 0 ? $": {answer.LastLine}" : "")}";
+}
