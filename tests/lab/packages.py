@@ -34,9 +34,9 @@ def build_base(scratch: Path, kernel: str = KERNEL) -> list:
             build(scratch, "other", other="bash", other_version="5", more="Provides: /bin/sh")]
 
 
-def build_patch(scratch: Path, number: int, family: str = "5_14_0-362_8_1", **macros) -> tuple:
+def build_patch(scratch: Path, number: int, family: str = "5_14_0-362_8_1", behaviour: str = "", **macros) -> tuple:
     """A live patch: its module, and its package."""
-    module = make_module(f"kpatch-{family}-1-{number}.ko", vermagic=macros.get("kernel_release", KERNEL))
+    module = make_module(f"kpatch-{family}-1-{number}.ko", vermagic=macros.get("kernel_release", KERNEL), behaviour=behaviour)
     path = scratch / module.file_name
     path.write_bytes(module.content)
     return module, build(scratch, "kpatch-patch", module=path, patch_release=number, family=family, **macros)

@@ -23,6 +23,9 @@ ELSEWHERE = {
     "pcmk-kpatch status --watch": ("test_watch.py", "--watch"),
     "pcmk-kpatch update": ("test_update.py", "updates.request()"),
     "pcmk-kpatch update --security --yes": ("test_update_two_nodes.py", 'request("--security", "--yes")'),
+    "pcmk-kpatch update --hook": ("test_hook.py", 'request("--hook", "--yes")'),
+    "pcmk-kpatch approve >approved.txt": ("test_approved.py", '["pcmk-kpatch", "approve"]'),
+    "pcmk-kpatch expedite": ("test_approved.py", '["pcmk-kpatch", "expedite"]'),
     "pcmk-kpatch update --cancel": ("test_update_two_nodes.py", 'request("--cancel"'),
     "pcmk-kpatch update --repair": ("updates.py", "pcmk-kpatch update --repair"),
     "pcs resource update kpatch patch=package": ("test_packages.py", "pcs resource update kpatch"),
@@ -137,7 +140,7 @@ def test_parameters_are_set_as_the_pages_do(rollout, typist):
     lab.on(1, ["crm_resource", "--validate", "--resource", "kpatch"])
     # Use short delays. Turn off the check for recent fencing, because the tests reboot nodes.
     lab.on(1, "pcs resource update kpatch window= timezone= blackout= drain= gate_command= drain_timeout= confirm_timeout= retry_delay=1s "
-              "soak=1s probation=0s gates=fencing.recent=off && pcs resource enable kpatch-clone", timeout=120)
+              "hook= approved= min_age= soak=1s probation=0s gates=fencing.recent=off && pcs resource enable kpatch-clone", timeout=120)
     started(rollout)
     typist.type("pcmk-kpatch hold --clear --all")
 

@@ -1,5 +1,5 @@
 """Two nodes with a real PostgreSQL and streaming replication, run by ocf:heartbeat:pgsql. A rollout must not stop the
-primary before the replica has all of its data."""
+primary before the replica has all of its data, and our hook only lets an old primary return that has not diverged."""
 
 import os
 import re
@@ -40,6 +40,19 @@ pcs resource create pg ocf:heartbeat:pgsql pgctl=/opt/postgresql/pg_ctl pgdata={
     rep_mode=async node_list="node1 node2" master_ip={address(1)},{address(2)} \\
     primary_conninfo_opt=target_session_attrs=primary $times \\
     op monitor interval=4s timeout=60s op monitor interval=3s timeout=60s role=Promoted promotable notify=true
+"""
+
+
+HOOK = "/usr/share/pcmk-kpatch/hooks/pgsql"
+
+# Writes to whichever server is the primary, and notes each number that was committed.
+WRITER = f"""
+number=1000000
+while sleep 0.1; do
+    number=$((number + 1))
+    psql -q "host={address(1)},{address(2)} user=postgres target_session_attrs=primary connect_timeout=2" \\
+        -c "insert into entries values ($number)" 2>/dev/null && echo $number >>/var/log/committed
+done
 """
 
 
@@ -94,6 +107,7 @@ def test_the_primary_is_only_drained_when_the_replica_has_caught_up(rollout):
     replica = 3 - primary
     # The current connection stays, but the replica cannot connect again after its run.
     database.allow_replication(False)
+    assert "(pgsql.lock-file)" in lab.on(1, ["pcmk-kpatch", "plan"], check=False).stdout
     rollout.install_patch()
     rollout.wait_phase(replica, "load", "verify", "soak", "unstandby", "confirm", timeout=240)
     database.ask(primary, "insert into entries select generate_series(1, 100000)")
@@ -114,7 +128,7 @@ def test_the_primary_is_only_drained_when_the_replica_has_caught_up(rollout):
 
 
 def test_the_old_primary_waits_until_its_lock_file_is_removed(rollout):
-    """The agent creates it when it promotes a server. docs/configuration.md says what to do."""
+    """The agent creates it when it promotes a server. docs/hooks.md says what to do."""
     lab, database = rollout.lab, Database(rollout.lab)
     old = 3 - database.primary()
     lab.wait_until("the run waits for the old primary", lambda: re.search(r"confirm: .*pg is ", rollout.journal(old)), 240)
@@ -123,3 +137,41 @@ def test_the_old_primary_waits_until_its_lock_file_is_removed(rollout):
     assert database.ask(old, "select pg_is_in_recovery(), count(*) from entries") == "t|100000"
     assert database.score(old) == "100"
     assert lab.fences() == []
+
+
+def test_with_the_hook_a_rollout_under_writes_needs_nobody_and_loses_no_row(rollout):
+    lab, database = rollout.lab, Database(rollout.lab)
+    rollout.change(hook=HOOK)
+    assert "(pgsql.lock-file)" not in lab.on(1, ["pcmk-kpatch", "plan"], check=False).stdout
+    old = database.primary()
+    lab.on(1, ["systemd-run", "--unit", "writer", "sh", "-c", WRITER])
+    lab.wait_until("rows are written", lambda: lab.on(1, "test -s /var/log/committed", check=False).ok)
+
+    rollout.install_patch()
+    rollout.wait_done(600)
+
+    lab.on(1, ["systemctl", "stop", "writer"])
+    committed = set(lab.on(1, ["cat", "/var/log/committed"]).stdout.split())
+    for index in (1, 2):
+        lab.wait_until(f"node{index} has all rows", lambda i=index: committed <= set(
+            database.ask(i, "select number from entries where number > 1000000").split()))
+    assert f"pg has not diverged, so {LOCK} is removed" in rollout.journal(old) and lab.fences() == []
+
+
+def test_the_hook_keeps_the_lock_file_of_an_old_primary_that_has_diverged(rollout):
+    lab, database = rollout.lab, Database(rollout.lab)
+    old = database.primary()
+    lab.wait_until("the replica has caught up", lambda: database.score(3 - old) == "100" and lab.idle(), 240)
+    # Unseen by the cluster, the primary loses its replica and gets a row. It is then shut down cleanly, so no log warns.
+    lab.on(1, ["pcmk-kpatch", "hold", "--all"])
+    lab.on(1, "pcs resource update pg op monitor interval=1h timeout=60s role=Promoted && crm_resource --wait", timeout=120)
+    database.allow_replication(False)
+    database.ask(old, "select pg_terminate_backend(pid, 10000) from pg_stat_replication")
+    database.ask(old, "insert into entries values (-1)")
+    rollout.install_patch(nodes=[old])
+
+    lab.on(1, ["pcmk-kpatch", "hold", "--clear", "--all"])
+
+    lab.wait_until("you are notified", lambda: re.search(r"action required: .*pg keeps .*it has diverged", rollout.journal(old)), 300)
+    assert lab.on(old, ["test", "-e", LOCK], check=False).ok and database.primary() == 3 - old
+    assert database.ask(3 - old, "select count(*) from entries where number = -1") == "0"

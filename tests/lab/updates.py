@@ -76,9 +76,9 @@ class SignedRepository:
     def kernel(self, kernel: str) -> list:
         return [self.program(name, "5.14.0", program_release=f"{kernel}.el9_3", is_kernel=1) for name in ("kernel-core", "kernel-modules-extra")]
 
-    def patch(self, kernel: str, number: int = 1) -> tuple:
+    def patch(self, kernel: str, number: int = 1, behaviour: str = "") -> tuple:
         """A live patch for that kernel: its module, and its package."""
-        return build_patch(self.scratch, number, family=f"5_14_0-{kernel.replace('.', '_')}", kernel_release=release_of(kernel))
+        return build_patch(self.scratch, number, family=f"5_14_0-{kernel.replace('.', '_')}", behaviour=behaviour, kernel_release=release_of(kernel))
 
     def add(self, *files: Path, signed: bool = True) -> None:
         copies = [shutil.copy(file, self.folder) for file in files]
