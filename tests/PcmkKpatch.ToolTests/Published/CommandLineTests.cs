@@ -16,7 +16,7 @@ internal sealed class CommandLineTests : IDisposable
     public void Dispose() => _box.Dispose();
 
     [TestCase("statsu", "unknown command 'statsu'; did you mean: status")]
-    [TestCase("prove", "unknown command 'prove'")]
+    [TestCase("xyzzy", "unknown command 'xyzzy'")]
     [TestCase("status --jsn", "unknown option '--jsn'; did you mean: --json")]
     [TestCase("--json status", "write --json after status")]
     public void a_typo_is_reported_with_the_nearest_command(string words, string says)
