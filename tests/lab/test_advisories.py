@@ -53,7 +53,7 @@ def test_the_answer_follows_the_advisories_and_the_patches(rollout, repository, 
 
     # No patch is in force that a package knows, and dnf has no metadata. After the rollout, the answer comes by itself.
     advisories.publish(lab, tmp_path, kernels, [first])
-    rollout.module = repository.offer(3)
+    rollout.module = repository.offer(max(3, rollout.next_number()))
     rollout.change(patch="package")
     rollout.wait_done()
     wait_for_answer(rollout, "wait")
