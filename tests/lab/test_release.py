@@ -86,6 +86,8 @@ def test_a_stopped_worker_is_reported_and_continues_as_status_advises(rollout):
         assert status["what_to_do"] == f"let it continue: kill -CONT {pid}"
     for index, pid in pids.items():
         lab.on(index, ["kill", "-CONT", pid])
+    rollout.wait_token("free", 240)
+    rollout.name_next(1)
     lab.wait_until("the runs ended", lambda: rollout.patched(1) and rollout.token() == "free", 240)
     assert rollout.monitor_result(1) == 0
 
