@@ -46,7 +46,8 @@ public sealed partial class NodeRun
             return WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported));
         if (LateNodes.Find(asked) is { } late)
             return WaitFor(run, late);
-        if (Turns.FindNodeAhead(run, token, chosen.Patch, asked.Cluster) is { } ahead)
+        var task = run with { NewKernel = chosen.NewKernel };
+        if (Turns.FindNodeAhead(task, token, chosen.Patch, asked.Cluster) is { } ahead)
             return WaitForTurnOf(ahead, run);
         // If the DC still sleeps because of the last release, wait for it here, and not with the token.
         var view = ports.Cluster.Read();

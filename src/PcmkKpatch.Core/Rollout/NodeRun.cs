@@ -14,7 +14,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private StopReasons Stops =>
         new(ports.Host, ports.Tokens, ports.Rehearsals, ports.Updates, ports.Cluster, ports.Forecast, clock);
 
-    private TurnOrder Turns => new(ports.Host, ports.Cluster, ports.Forecast, ports.Rehearsals, clock);
+    private TurnOrder Turns =>
+        new(ports.Host, ports.Cluster, ports.Forecast, ports.Rehearsals, ports.Updates, clock);
 
     private HealthWatch Watch => new(ports.Health, ports.Kernel, Stops, clock);
 

@@ -2,7 +2,8 @@ namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>Whose turn it is: which node takes the free token next.</summary>
 internal sealed class TurnOrder(
-    IHost host, ICluster cluster, IImpactForecast forecast, IRehearsalStore rehearsals, Func<Moment> clock)
+    IHost host, ICluster cluster, IImpactForecast forecast, IRehearsalStore rehearsals, IUpdates updates,
+    Func<Moment> clock)
 {
     // The parameter "order" is a preference, not a lock. So a node does not wait forever for the one before it.
     private static readonly TimeSpan s_turnTimeout = TimeSpan.FromSeconds(60);
@@ -66,9 +67,15 @@ internal sealed class TurnOrder(
         var open = FindOpen(run, view);
         var due = FindWaiting(run, view, open).Append(run.Node).ToHashSet();
         if (!IsNextDue(token, due) && run.TimeWaited(clock()) <= s_timeToNotice)
-            due.UnionWith(FindUnaware(patch, view, open));
+            due.UnionWith(FindUnaware(patch, view, open).Concat(FindUnawareOfUpdate(run, view)));
         return due;
     }
+
+    // The nodes may get ready so fast that one has not published yet that it waits.
+    private IEnumerable<string> FindUnawareOfUpdate(Run run, ClusterView view) =>
+        run.Update is null || updates.Read() is not { } request ? [] : view.FindOthersInService()
+            .Where(node => request.IsOpenOn(node.Name) && NodeState.Parse(node.State).IsDue != true)
+            .Select(node => node.Name);
 
     // The node that the token names may have been held or refused since.
     private static bool IsNextDue(Token? token, HashSet<string> due) => token?.Next is { } next && due.Contains(next);

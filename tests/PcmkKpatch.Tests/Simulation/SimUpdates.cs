@@ -31,6 +31,9 @@ internal sealed class SimUpdates(World world)
         Since = world.MomentOn(world.Nodes[0]).Wall,
     });
 
+    /// <summary>All nodes have just noted that they are ready.</summary>
+    public void MarkReady() => Write(Request! with { Ready = Request.Nodes });
+
     /// <summary>pcmk-kpatch update --cancel.</summary>
     public void Cancel() => Write(null);
 

@@ -217,6 +217,18 @@ public sealed class HookTests
     }
 
     [Test]
+    public void the_order_holds_although_the_first_node_has_not_published_yet_that_it_waits()
+    {
+        var story = Requested(UpdateKind.Hook, Options.Policy with { Order = "nodec" });
+        var first = story.World["nodec"];
+        story.World.Admin.Updates.MarkReady();
+
+        story.Until(() => story.Token.State == TokenState.Held, "a node begins");
+
+        Assert.That(story.Token.Node, Is.EqualTo(first.Name));
+    }
+
+    [Test]
     public void a_request_without_a_hook_is_refused()
     {
         var story = Requested(UpdateKind.Hook, Timing.Policy);
