@@ -13,6 +13,11 @@ public static partial class Catalogue
         "{node} cannot be updated, because {reason}",
         "have a hook do it: pcmk-kpatch update --hook. One for apt is in /usr/share/pcmk-kpatch/hooks");
 
+    public static readonly IssueKind UpdateNoAgent = new(
+        "update.no-agent",
+        "{node} cannot be updated, because the agent is not started there",
+        "see why: pcmk-kpatch check");
+
     public static readonly IssueKind UpdateNoHook = new(
         "update.no-hook",
         "the hook is to do the work, but {node} has none",

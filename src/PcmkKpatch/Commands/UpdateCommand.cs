@@ -7,6 +7,7 @@ namespace PcmkKpatch.Commands;
 internal sealed class UpdateCommand(Services services, IUpdates updates)
 {
     private const string HowToCancel = "To withdraw it: pcmk-kpatch update --cancel";
+    private const int MostTries = 10;
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
 
     public static Subcommand Define(Services services)
@@ -59,8 +60,8 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
         var earlier = updates.Read();
         if (earlier is { IsRefused: false })
             return Terminal.Refuse($"{UpdateStatus.Of(earlier).Summary}. {HowToCancel}");
-        var plan = PlanCommand.ReportOf(services, node: null, PlanPurpose.Update);
-        var offer = new UpdateOffer(plan, services.Cluster.Read(asksDc: false));
+        var view = ReadWithAgents();
+        var offer = new UpdateOffer(PlanCommand.ReportOf(services, node: null, PlanPurpose.Update), view);
         if (offer.FindObstacles() is { Count: > 0 } obstacles)
             return Refuse(obstacles);
 
@@ -83,6 +84,17 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
             return Terminal.Refuse("another update has just been requested. See: pcmk-kpatch status");
         Terminal.Print("It is requested, and continues after Ctrl-C. The nodes get ready …");
         return Follow(request, offer);
+    }
+
+    // After a refusal, the agent cleans up its failed action, and then seems stopped until it is probed.
+    private ClusterView ReadWithAgents()
+    {
+        for (var tries = 1; ; tries++, Thread.Sleep(s_poll))
+        {
+            var view = services.Cluster.Read(asksDc: false);
+            if (tries == MostTries || AgentChecks.FindMissing(view).Count == 0)
+                return view;
+        }
     }
 
     // Returns the release of the kernel.

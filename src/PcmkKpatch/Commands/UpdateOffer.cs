@@ -30,7 +30,7 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
         // The run of another node may have stopped it for a while.
         var stopped = Nodes.Where(node => !withAgent.Contains(node) && !view.Node(node)!.Standby);
         if (issues.Count == 0)
-            issues.AddRange(stopped.Select(node => Catalogue.UpdateNoDnf.With(node, "the agent is not started there")));
+            issues.AddRange(stopped.Select(node => Catalogue.UpdateNoAgent.With(node)));
         return issues;
     }
 
