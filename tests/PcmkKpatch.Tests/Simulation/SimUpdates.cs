@@ -62,7 +62,9 @@ internal sealed class SimUpdates(World world)
         }
 
         var isStale = world.Nodes.Exists(node => node.Disk.Last?.RefusedBy == Catalogue.UpdateChanged.Id);
-        if (Request is { } request && (request.IsRefused || isStale))
+        if (Request is { Kind: UpdateKind.Approved, IsRefused: true })
+            Cancel();
+        else if (Request is { } request && (request.IsRefused || isStale))
             Place(request.IsByHook ? "" : request.Kernel, request.Kind);
     }
 

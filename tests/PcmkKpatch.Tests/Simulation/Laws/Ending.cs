@@ -166,11 +166,17 @@ internal static class Ending
     private static bool MayBePatched(World world, SimNode node) =>
         node is { Wanted: not null, PatchOnDisk: { } module }
         && node.PatchIsDue()
+        && !IsApprovedUpdateRefused(world, node)
         && !world.Nodes.Exists(n => n.Disk.Quarantined.Contains(module.BuildId))
         && !IsQuarantinedByOthers(world, node, module)
         && !node.Kernel.HasLeftOver(module.Name)
         && !node.Kernel.InTransition
         && world.Nodes.Exists(n => n != node && n.Partition is { } partition && !partition.Cib.InStandby(n.Name));
+
+    // No node is drained then, and the node that has refused has told you.
+    private static bool IsApprovedUpdateRefused(World world, SimNode node) =>
+        world.Cluster.CibOf(node).ParsedUpdate is { Kind: UpdateKind.Approved, IsRefused: true } request
+        && world[request.RefusedBy].Runtime.RequiredAction is not null;
 
     // A node was lost in its trial, or its token was released. If it did not really crash with the patch, only the
     // cluster has the quarantine.
