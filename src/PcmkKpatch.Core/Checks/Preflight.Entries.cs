@@ -1,0 +1,205 @@
+namespace PcmkKpatch.Core.Checks;
+
+/// <summary>The entries of the list: each reads from the ports what its check needs.</summary>
+public sealed partial record Preflight
+{
+    // You have chosen the kernel of an update for all nodes, and it is not installed yet.
+    private IEnumerable<Issue> UnlessUpdating(Func<IEnumerable<Issue>> check) =>
+        NewKernel!.Update is null ? check() : [];
+
+    private FollowingChecks Following => new(Ports, Policy);
+
+    private IEnumerable<Issue> CheckAge() =>
+        (Following.FindObstacle(() => Cluster) ?? Selection.Of(Policy, Ports).FindWait(Patch!)) is { } why ? [why] : [];
+
+    private IEnumerable<Issue> CheckSameKernel() => RebootChecks.CheckSameKernel(NewKernel!, Cluster);
+
+    // If you start a run by hand, or request a new update, you have fixed what made the last run fail.
+    private IEnumerable<Issue> CheckRetryDelay()
+    {
+        var last = Ports.Host.IsDebugStart ? null : Ports.Journal.ReadLast();
+        var isNewUpdate = NewKernel?.Update is { } update && update.Id != last?.Update?.Id;
+        return isNewUpdate ? [] : ScheduleChecks.CheckRetryDelay(last, Patch, Policy, Now);
+    }
+
+    // You asked for a rehearsal now, so it waits neither for a window nor for the end of a hold.
+    private IEnumerable<Issue> CheckTimetable() => IsRehearsal
+        ? []
+        : ScheduleChecks.CheckTimetable(
+            Policy.Timetable(),
+            Run.Estimate(Policy, ReadComparableRun(), withReboot: NewKernel is not null) + EstimateTrial(),
+            Now);
+
+    // An update takes longer than a reboot alone.
+    private Run? ReadComparableRun() =>
+        Ports.Journal.ReadLast() is { } last && (NewKernel?.Update is null || last.Update is not null) ? last : null;
+
+    // The wait for a trial under load must fit into the window, too.
+    private TimeSpan EstimateTrial()
+    {
+        var isLimited = Policy.Window.Length > 0 || Policy.Blackout.Length > 0;
+        if (!isLimited || HasHadTrial || !Policy.HasTrials(withReboot: NewKernel is not null)
+            || TrialSubject.Of(NewKernel, Patch) is not { } wanted || Ports.Host.IsDebugStart)
+            return TimeSpan.Zero;
+        var planner = new TrialPlanner(Cluster, Ports.Trials.ReadHistories());
+        var mayWait = planner.FindSubject(Node, wanted, isKernelNew: NewKernel is not null) is { } subject
+            && (planner.FindPassed(subject) is null || planner.PlanSoak(Node, subject) is not null);
+        return mayWait ? Policy.Soak : TimeSpan.Zero;
+    }
+
+    // The closed window ends the list. So ask the later checks now: you can fix what they find before the window opens.
+    private IEnumerable<Issue> CheckBeforeWindow()
+    {
+        if (!CheckTimetable().Any())
+            return [];
+        var later = s_checks.SkipWhile(check => check.Scope != Scope.Run).Skip(1);
+        return later.Where(check => check.Stages.HasFlag(Stage.Acquire)).SelectMany(Find)
+            .Where(issue => issue.Kind.ActionRequired);
+    }
+
+    private IEnumerable<Issue> CheckFirstTime() =>
+        RebootChecks.CheckFirstTime(NewKernel!, Ports.Journal.ReadLast(), Node);
+
+    // You should learn this before a node is unhealthy. But do not repeat what refuses the run anyway.
+    private IEnumerable<Issue> CheckRollback()
+    {
+        if (Policy.Rollback != Rollback.Reboot || NewKernel is not null)
+            return [];
+        var known = QuorumChecks.Check(Ports.Forecast, Cluster).Where(why => Levels.LevelOf(why) == GateLevel.Refuse);
+        return RebootSafety.CheckRollback(Ports, Cluster, Node, Policy, Drain).Except(known)
+            .Select(why => Catalogue.RebootNoRollback.With(Node, why, why.Remedy) with { Command = why.Command });
+    }
+
+    private IEnumerable<Issue> CheckInhibitor()
+    {
+        if (Ports.Host.FindInhibitor() is { } issue)
+            yield return issue;
+    }
+
+    private IEnumerable<Issue> CheckKernelFiles()
+    {
+        if (Ports.BootLoader.CheckFiles(NewKernel!.To) is { } problem)
+            yield return Catalogue.RebootKernelIncomplete.With(Node, NewKernel.To, problem);
+    }
+
+    private IEnumerable<Issue> CheckPatchesForNewKernel()
+    {
+        if (Ports.BootLoader.FindWhyNoPatches(NewKernel!.To) is { } reason)
+            yield return Catalogue.KernelNextWithoutPatches.With(NewKernel.To, reason);
+    }
+
+    // Only the gate asks this. With patch=package, a node that waits would ask dnf about both kernels again and again,
+    // because only the last answer is kept. If no patch for the new kernel is known, the check above reports that.
+    private IEnumerable<Issue> CheckChosenPatch()
+    {
+        if (NewKernel!.Update is { IsByHook: true })
+            return [];
+        var choice = NewKernel is { Update: not null, Patch: { } downloaded }
+            ? new PatchChoice.Found(downloaded)
+            : Ports.ChoosePatch(Policy, NewKernel!.To);
+        // Such a patch is never loaded, so the node would return without one.
+        if (choice is PatchChoice.Found { Module: var patch } && patch.Release == NewKernel.To)
+        {
+            return PatchChecks.CheckTrust(patch, Kernel, Ports.Probation.ReadQuarantined())
+                .Concat(CheckQuarantine(patch)).Concat(Selection.Of(Policy, Ports).CheckApproved(patch));
+        }
+
+        return NewKernel.Update is null && Ports.BootLoader.FindWhyNoPatches(NewKernel.To) is null
+            ? RebootChecks.CheckPatch(NewKernel, choice, Policy, Node)
+            : [];
+    }
+
+    private IEnumerable<Issue> CheckNeed() => RebootChecks.CheckNeed(Policy, Cluster, Now.Wall);
+
+    private IEnumerable<Issue> CheckHolds() =>
+        IsRehearsal ? [] : ScheduleChecks.CheckHolds(Holds.OfNodes, Node, Now);
+
+    // PatchChecks reports what this node itself has quarantined.
+    private IEnumerable<Issue> CheckQuarantine(PatchModule patch) =>
+        Ports.Probation.ReadQuarantined().Contains(patch.BuildId)
+            ? []
+            : FleetChecks.CheckQuarantine(patch, Holds.OfPatches);
+
+    // Only an administrator allows a rollout. A rehearsal need not be allowed.
+    private IEnumerable<Issue> CheckPermission() =>
+        NeedsToken && !IsRehearsal ? TokenChecks.CheckPermission(Token) : [];
+
+    private IEnumerable<Issue> CheckToken() => NeedsToken ? TokenChecks.Check(Token, Policy, Now) : [];
+
+    private IReadOnlyList<Issue> CheckParameterNames()
+    {
+        IEnumerable<Issue> Check(ClusterConfig config) =>
+            config.Agents.SelectMany(ParameterChecks.CheckNames).Concat(VersionChecks.Check(Token, Cluster, config));
+        return OrUnknown(() => Check(Ports.Forecast.Config()), reason => Catalogue.AgentUnknown.With(reason));
+    }
+
+    private IEnumerable<Issue> CheckStandby()
+    {
+        if (Drain == DrainMode.Standby && Ports.Cluster.ReadStandby().IsPrevented)
+            yield return Catalogue.DrainStandbyOff.With(Node);
+    }
+
+    private IEnumerable<Issue> CheckRehearsal() =>
+        IsRehearsal ? [] : OrUnknown(
+            () => FleetChecks.CheckRehearsal(Ports.Rehearsals.Read(), Cluster, Now.Wall),
+            reason => Catalogue.RehearsalUnknown.With(reason));
+
+    private IReadOnlyList<Issue> CheckReturn() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
+        () => ImpactChecks.CheckReturn(Node, Cluster, Ports.Forecast.CloneOrders()),
+        reason => Catalogue.DrainForecastUnknown.With(reason));
+
+    private IReadOnlyList<Issue> CheckHana() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
+        () => HanaChecks.Check(Node, Cluster, Ports.Forecast.Config),
+        reason => Catalogue.DrainForecastUnknown.With(reason));
+
+    private IEnumerable<Issue> WithCause(IEnumerable<Issue> issues) =>
+        ReplicaChecks.Explain(issues, Node, Cluster, Policy.Stranded());
+
+    // While a run has the token, it may be the run's own standby. You must not end that.
+    private IEnumerable<Issue> CheckOthers()
+    {
+        var mayBeOurs = Token is { State: not (TokenState.Free or TokenState.Halted) };
+        return mayBeOurs || !StopsEverything(Policy, Drain)
+            ? []
+            : ImpactChecks.CheckOthers(Node, Cluster, Policy.Stranded());
+    }
+
+    private IReadOnlyList<Issue> CheckFencing() => OrUnknown(
+        () => FencingChecks.Check(Ports.Forecast.Fencing(Node), Now.Wall),
+        reason => Catalogue.FencingUnknown.With(Node, reason));
+
+    private IReadOnlyList<Issue> CheckDrain() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
+        () => ImpactChecks.CheckDrain(
+            Ports.Forecast.Drain(Node), Cluster, Policy.Stranded(), Ports.Forecast.FailCounts),
+        reason => Catalogue.DrainForecastUnknown.With(reason));
+
+    private IReadOnlyList<Issue> CheckLoss() => OrUnknown(
+        () => ImpactChecks.CheckLoss(Ports.Forecast.Loss(Node), Cluster, Policy.Stranded()),
+        reason => Catalogue.SurvivableUnknown.With(reason));
+
+    private IReadOnlyList<Issue> CheckMoves() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
+        () => MoveChecks.Check(Node, Cluster, Ports.Forecast.MoveConstraints(), Ports.Forecast.FailCounts(), Now),
+        reason => Catalogue.DrainUnknown.With(reason));
+
+    private IReadOnlyList<Issue> CheckLockspaces() =>
+        LockspaceChecks.Check(Ports.Lockspaces, Ports.Forecast, () => Cluster, Policy, Drain);
+
+    private IEnumerable<Issue> CheckHealthProgram()
+    {
+        if (Policy.HealthCheck is { } program && Ports.Health.RunCheck(program) is { } complaint)
+            yield return Catalogue.HealthCheck.With($"{program}: {complaint}");
+    }
+
+    private IEnumerable<Issue> CheckGateCommand()
+    {
+        if (Policy.GateCommand is { } program
+            && Ports.Host.RunGateCommand(program, Kernel.Release, Patch) is { } complaint)
+            yield return Catalogue.GateCommand.With(program, complaint);
+    }
+
+    // What cannot be determined counts as unsafe.
+    private static IReadOnlyList<Issue> OrUnknown(Func<IEnumerable<Issue>> check, Func<string, Issue> unknown) =>
+        Fact.Try<IReadOnlyList<Issue>>(() => [.. check()]).IsKnown(out var issues, out var reason)
+            ? issues
+            : [unknown(reason)];
+}
