@@ -21,11 +21,8 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
     private static readonly TimeSpan s_longestFailure = TimeSpan.FromDays(7);
     private static readonly string s_newFolder = Path.Combine(Paths.Packages, "new");
 
-    /// <summary>The newest patch for that kernel. Asks dnf if its last answer is too old.</summary>
-    public PatchChoice Newest(string release) => Find(release, wanted: null);
-
-    /// <summary>The same for exactly that package, if one is named.</summary>
-    public PatchChoice Find(string release, string? wanted)
+    /// <summary>The patch in the wanted package, or the newest. Asks dnf if its last answer is too old.</summary>
+    public PatchChoice Find(string release, string? wanted = null)
     {
         var known = Last(release) is { } last && last.Wanted == wanted ? last : null;
         if (known is null || IsOld(known, s_answerLasts, s_failureLasts))

@@ -16,7 +16,7 @@ internal sealed class PackageTroubleTests
     [Test]
     public void the_holder_of_a_lock_is_named_and_not_waited_for() => PackageNode.Run([], [Ten], node =>
         {
-            var module = ((PatchChoice.Found)node.Packages.Newest(Rpms.Kernel)).Module;
+            var module = ((PatchChoice.Found)node.Packages.Find(Rpms.Kernel)).Module;
             using var other = Process.Start(new ProcessStartInfo("sleep", "1000"))!;
             try
             {
@@ -48,7 +48,7 @@ internal sealed class PackageTroubleTests
     {
         Assert.That(Shell.Run("mount", ["-o", "remount,bind,ro", "/usr"]).ExitCode, Is.Zero);
         Assert.That(
-            (node.Packages.Newest(Rpms.Kernel) as PatchChoice.Unusable)?.Why.Why, Does.Contain("/usr is read-only"));
+            (node.Packages.Find(Rpms.Kernel) as PatchChoice.Unusable)?.Why.Why, Does.Contain("/usr is read-only"));
     });
 
     [Test]
@@ -59,7 +59,7 @@ internal sealed class PackageTroubleTests
         File.WriteAllText("/var/cache/dnf/metadata_lock.pid", other.Id.ToString());
         try
         {
-            Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
+            Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
             Assert.That(Packages.Problem(Rpms.Kernel), Does.Contain("locked by sleep"));
         }
         finally
@@ -68,19 +68,19 @@ internal sealed class PackageTroubleTests
             other.WaitForExit();
         }
 
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
         node.Uptime += TimeSpan.FromSeconds(61);
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.Found>());
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.Found>());
         Assert.That(Packages.Problem(Rpms.Kernel), Is.Null);
     });
 
     [Test]
     public void a_downloaded_package_stays_valid_without_the_repository() => PackageNode.Run([], [Ten], node =>
     {
-        var choice = node.Packages.Newest(Rpms.Kernel);
+        var choice = node.Packages.Find(Rpms.Kernel);
         node.LoseRepository();
         node.Uptime += TimeSpan.FromMinutes(11);
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.EqualTo(choice));
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.EqualTo(choice));
         Assert.That(Packages.Problem(Rpms.Kernel), Does.Contain("patches"));
         Assert.That(node.Packages.Install(Rpms.NameOf(Ten)), Is.Null);
     });
@@ -88,11 +88,11 @@ internal sealed class PackageTroubleTests
     [Test]
     public void a_package_is_kept_until_the_newer_one_is_downloaded() => PackageNode.Run([], [Nine], node =>
     {
-        var nine = node.Packages.Newest(Rpms.Kernel);
+        var nine = node.Packages.Find(Rpms.Kernel);
         node.Offer(Nine, Ten);
         node.LoseFile(Ten);
         node.Uptime += TimeSpan.FromMinutes(11);
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.EqualTo(nine));
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.EqualTo(nine));
         Assert.That(Packages.Problem(Rpms.Kernel), Does.StartWith("dnf install: "));
         node.LoseRepository();
         Assert.That(node.Packages.Install(Rpms.NameOf(Nine)), Is.Null);
@@ -102,17 +102,17 @@ internal sealed class PackageTroubleTests
     public void a_locked_version_also_stops_a_package_that_was_downloaded_before() => PackageNode.Run(
         [Nine], [Nine, Ten], node =>
     {
-        Assert.That(((PatchChoice.Found)node.Packages.Newest(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(10)));
+        Assert.That(((PatchChoice.Found)node.Packages.Find(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(10)));
         Lock(Nine);
         node.Uptime += TimeSpan.FromMinutes(11);
-        Assert.That(((PatchChoice.Found)node.Packages.Newest(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(9)));
+        Assert.That(((PatchChoice.Found)node.Packages.Find(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(9)));
     });
 
     [Test]
     public void a_locked_version_that_is_not_installed_is_reported() => PackageNode.Run([], [Nine, Ten], node =>
     {
         Lock(Nine);
-        var refusal = ((PatchChoice.Unusable)node.Packages.Newest(Rpms.Kernel)).Why;
+        var refusal = ((PatchChoice.Unusable)node.Packages.Find(Rpms.Kernel)).Why;
         Assert.That(refusal.Id, Is.EqualTo("patch.transaction"));
         Assert.That(refusal.Why, Does.Contain("versionlock"));
     });
@@ -124,7 +124,7 @@ internal sealed class PackageTroubleTests
         PackageNode.Run([empty], [empty, Nine], node =>
         {
             Lock(empty);
-            var choice = node.Packages.Newest(Rpms.Kernel);
+            var choice = node.Packages.Find(Rpms.Kernel);
             Assert.That((choice as PatchChoice.Unusable)?.Why.Id, Is.EqualTo("patch.transaction"));
         });
     }
@@ -137,7 +137,7 @@ internal sealed class PackageTroubleTests
         node.Configure(setting);
         node.LoseRepository();
         // The installed patch is still there.
-        Assert.That(((PatchChoice.Found)node.Packages.Newest(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(9)));
+        Assert.That(((PatchChoice.Found)node.Packages.Find(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(9)));
         Assert.That(Packages.Problem(Rpms.Kernel), Does.Contain("patches"));
     });
 
@@ -145,16 +145,16 @@ internal sealed class PackageTroubleTests
     public void a_repository_that_never_answered_is_a_problem_after_a_week() => PackageNode.Run([], [Ten], node =>
     {
         node.LoseRepository();
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
         Assert.That(Packages.LastingProblem("package", Rpms.Kernel), Is.Null);
 
         node.Uptime += TimeSpan.FromDays(8);
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
         Assert.That(Packages.LastingProblem("package", Rpms.Kernel), Is.Not.Null);
 
         node.Offer(Ten);
         node.Uptime += TimeSpan.FromMinutes(2);
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.Found>());
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.Found>());
         Assert.That(Packages.LastingProblem("package", Rpms.Kernel), Is.Null);
     });
 
@@ -168,33 +168,33 @@ internal sealed class PackageTroubleTests
                             + ">/var/cache/ballast")
                     .ExitCode,
                 Is.Not.Zero);
-            Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
+            Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
             Assert.That(Packages.Problem(Rpms.Kernel), Is.Not.Null);
             File.Delete("/var/cache/ballast");
             node.Uptime += TimeSpan.FromMinutes(2);
-            Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.Found>());
+            Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.Found>());
         });
 
     [Test]
     public void dnf_is_asked_again_after_ten_minutes() => PackageNode.Run([], [Nine], node =>
     {
-        var nine = node.Packages.Newest(Rpms.Kernel);
+        var nine = node.Packages.Find(Rpms.Kernel);
         node.Offer(Nine, Ten);
         node.Uptime += TimeSpan.FromMinutes(9);
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.EqualTo(nine));
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.EqualTo(nine));
         node.Uptime += TimeSpan.FromMinutes(2);
-        Assert.That(((PatchChoice.Found)node.Packages.Newest(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(10)));
+        Assert.That(((PatchChoice.Found)node.Packages.Find(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(10)));
         Assert.That(PackageNode.Fetched(), Is.EqualTo((string[])[Path.GetFileName(Ten)]));
     });
 
     [Test]
     public void the_same_package_is_not_downloaded_twice() => PackageNode.Run([], [Ten], node =>
     {
-        var choice = node.Packages.Newest(Rpms.Kernel);
+        var choice = node.Packages.Find(Rpms.Kernel);
         var fetched = File.GetLastWriteTimeUtc($"/var/cache/pcmk-kpatch/{Path.GetFileName(Ten)}");
         PackageNode.Tool("rpm2cpio", "exit 1");
         node.Uptime += TimeSpan.FromMinutes(11);
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.EqualTo(choice));
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.EqualTo(choice));
         Assert.That(File.GetLastWriteTimeUtc($"/var/cache/pcmk-kpatch/{Path.GetFileName(Ten)}"), Is.EqualTo(fetched));
         Assert.That(Packages.Problem(Rpms.Kernel), Is.Null);
     });
@@ -205,7 +205,7 @@ internal sealed class PackageTroubleTests
     {
         Assert.That(((PatchChoice.Found)Packages.Known(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(9)));
         Assert.That(node.Packages.IsQueryDue(Rpms.Kernel), Is.True);
-        var choice = node.Packages.Newest(Rpms.Kernel);
+        var choice = node.Packages.Find(Rpms.Kernel);
         PackageNode.Tool("dnf", "touch /var/dnf-was-called");
         PackageNode.Tool("rpm", "touch /var/dnf-was-called");
         Assert.That(Packages.Known(Rpms.Kernel), Is.EqualTo(choice));
@@ -234,7 +234,7 @@ internal sealed class PackageTroubleTests
         {
             File.WriteAllText("/run/pcmk-kpatch/package", content);
             Assert.That(node.Packages.IsQueryDue(Rpms.Kernel), Is.True, content);
-            Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.Found>(), content);
+            Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.Found>(), content);
             Assert.That(node.Packages.IsQueryDue(Rpms.Kernel), Is.False, content);
         }
     });

@@ -15,7 +15,7 @@ internal sealed class PackagesTests
         [], [Nine, Ten], node =>
     {
         var before = PackageNode.All();
-        var module = Found(node.Packages.Newest(Rpms.Kernel));
+        var module = Found(node.Packages.Find(Rpms.Kernel));
         Assert.That((module.Name, module.Path, module.Package, module.Release, module.IsLivePatch, module.BuildId),
             Is.EqualTo(("kpatch_5_14_0_362_8_1_1_10", Rpms.PathOf(10), Rpms.NameOf(Ten), Rpms.Kernel, true, "ab0a")));
         Assert.That(PackageNode.Fetched(), Is.EqualTo((string[])[Path.GetFileName(Ten)]));
@@ -29,7 +29,7 @@ internal sealed class PackagesTests
         [], [Ten], node =>
     {
         var before = PackageNode.All();
-        var module = Found(node.Packages.Newest(Rpms.Kernel));
+        var module = Found(node.Packages.Find(Rpms.Kernel));
         node.LoseRepository();
         Assert.That(node.Packages.Install(module.Package!), Is.Null);
         Assert.That(PackageNode.All(), Is.EqualTo(before.Append(module.Package).Order(StringComparer.Ordinal)));
@@ -41,7 +41,7 @@ internal sealed class PackagesTests
     public void an_upgrade_runs_neither_new_nor_old_scriptlets() => PackageNode.Run([Nine], [Nine, Ten], node =>
     {
         Assert.That(File.Exists(Rpms.PathOf(9)), Is.True);
-        Assert.That(node.Packages.Install(Found(node.Packages.Newest(Rpms.Kernel)).Package!), Is.Null);
+        Assert.That(node.Packages.Install(Found(node.Packages.Find(Rpms.Kernel)).Package!), Is.Null);
         Assert.That((PackageNode.Has(Nine), PackageNode.Has(Ten)), Is.EqualTo((false, true)));
         Assert.That((File.Exists(Rpms.PathOf(9)), File.Exists(Rpms.PathOf(10))), Is.EqualTo((false, true)));
         Assert.That(PackageNode.Scriptlets(), Is.Empty);
@@ -56,7 +56,7 @@ internal sealed class PackagesTests
             File.AppendAllText(file, $"{setting}\n");
             Assert.That(
                 Shell.Run("dnf", ["repoquery", "kpatch-patch*"]).Output.Trim(), Is.Empty, "updates do not see it");
-            var package = Found(node.Packages.Newest(Rpms.Kernel)).Package!;
+            var package = Found(node.Packages.Find(Rpms.Kernel)).Package!;
             Assert.That(node.Packages.Install(package), Is.Null);
             Assert.That(PackageNode.Has(Ten));
         });
@@ -100,19 +100,19 @@ internal sealed class PackagesTests
     [Test]
     public void an_installed_patch_is_used_in_its_place() => PackageNode.Run([Ten], [Nine, Ten], node =>
     {
-        var module = Found(node.Packages.Newest(Rpms.Kernel));
+        var module = Found(node.Packages.Find(Rpms.Kernel));
         Assert.That((module.Path, module.Package), Is.EqualTo((Rpms.PathOf(10), (string?)null)));
         Assert.That(PackageNode.Fetched(), Is.Empty);
     });
 
     [Test]
     public void an_installed_patch_is_never_downgraded() => PackageNode.Run([Ten], [Nine], node =>
-        Assert.That(Found(node.Packages.Newest(Rpms.Kernel)).Path, Is.EqualTo(Rpms.PathOf(10))));
+        Assert.That(Found(node.Packages.Find(Rpms.Kernel)).Path, Is.EqualTo(Rpms.PathOf(10))));
 
     [Test]
     public void no_package_for_the_kernel_is_no_problem() => PackageNode.Run([], [Ten], node =>
     {
-        Assert.That(node.Packages.Newest("5.14.0-427.13.1.el9_4.x86_64"), Is.TypeOf<PatchChoice.None>());
+        Assert.That(node.Packages.Find("5.14.0-427.13.1.el9_4.x86_64"), Is.TypeOf<PatchChoice.None>());
         Assert.That(Packages.Problem("5.14.0-427.13.1.el9_4.x86_64"), Is.Null);
     });
 
@@ -120,7 +120,7 @@ internal sealed class PackagesTests
     public void the_empty_package_has_nothing_to_load() => PackageNode.Run(
         [], [Rpms.Patch(0, version: "0", modules: 0)], node =>
     {
-        Assert.That(node.Packages.Newest(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
+        Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
         Assert.That(PackageNode.Fetched(), Is.Empty);
     });
 
@@ -128,7 +128,7 @@ internal sealed class PackagesTests
     public void a_package_that_requires_another_one_is_refused_and_not_downloaded() =>
         PackageNode.Run([], [Rpms.Patch(11, more: "Requires: patch-tools"), Rpms.Other("patch-tools")], node =>
         {
-            var refusal = Refused(node.Packages.Newest(Rpms.Kernel));
+            var refusal = Refused(node.Packages.Find(Rpms.Kernel));
             Assert.That(refusal.Id, Is.EqualTo("patch.not-alone"));
             Assert.That(refusal.Why, Does.Contain("installing dependencies patch-tools"));
             Assert.That(PackageNode.Fetched(), Is.Empty);
@@ -139,7 +139,7 @@ internal sealed class PackagesTests
         [], [Rpms.Patch(12, more: "Recommends: patch-tools"), Rpms.Other("patch-tools")], node =>
     {
         var before = PackageNode.All();
-        Assert.That(node.Packages.Install(Found(node.Packages.Newest(Rpms.Kernel)).Package!), Is.Null);
+        Assert.That(node.Packages.Install(Found(node.Packages.Find(Rpms.Kernel)).Package!), Is.Null);
         Assert.That(PackageNode.All(), Has.Length.EqualTo(before.Length + 1));
     });
 
@@ -147,7 +147,7 @@ internal sealed class PackagesTests
     public void a_package_that_would_remove_another_one_is_refused() => PackageNode.Run(
         [Rpms.Other("old-patches")], [Rpms.Patch(13, more: "Obsoletes: old-patches")], node =>
     {
-        var refusal = Refused(node.Packages.Newest(Rpms.Kernel));
+        var refusal = Refused(node.Packages.Find(Rpms.Kernel));
         Assert.That(refusal.Id, Is.EqualTo("patch.not-alone"));
         Assert.That(refusal.Why, Does.Contain("replacing old-patches"));
     });
@@ -156,7 +156,7 @@ internal sealed class PackagesTests
     public void a_package_with_missing_requirements_is_refused_with_the_reason() => PackageNode.Run(
         [], [Rpms.Patch(14, more: "Requires: no-such-thing")], node =>
     {
-        var refusal = Refused(node.Packages.Newest(Rpms.Kernel));
+        var refusal = Refused(node.Packages.Find(Rpms.Kernel));
         Assert.That(refusal.Id, Is.EqualTo("patch.transaction"));
         Assert.That(refusal.Why, Does.Contain("nothing provides no-such-thing"));
     });
@@ -166,7 +166,7 @@ internal sealed class PackagesTests
     public void a_package_without_exactly_one_module_is_refused(int modules, string words) => PackageNode.Run(
         [], [Rpms.Patch(15, modules: modules)], node =>
     {
-        var refusal = Refused(node.Packages.Newest(Rpms.Kernel));
+        var refusal = Refused(node.Packages.Find(Rpms.Kernel));
         Assert.That((refusal.Id, refusal.Why), Is.EqualTo(("patch.package", refusal.Why)));
         Assert.That(refusal.Why, Does.Contain(words));
     });
@@ -175,7 +175,7 @@ internal sealed class PackagesTests
     public void a_package_with_its_module_in_another_folder_is_refused() =>
         PackageNode.Run([], [Rpms.Patch(16, folder: "/usr/lib/elsewhere")], node =>
             Assert.That(
-                Refused(node.Packages.Newest(Rpms.Kernel)).Why,
+                Refused(node.Packages.Find(Rpms.Kernel)).Why,
                 Does.Contain("/usr/lib/elsewhere/kpatch-5_14_0-362_8_1-1-16.ko, which is not in ")));
 
     [Test]
@@ -183,7 +183,7 @@ internal sealed class PackagesTests
     {
         node.Configure(node.Sign(Ten));
         node.ImportKey();
-        Assert.That(node.Packages.Install(Found(node.Packages.Newest(Rpms.Kernel)).Package!), Is.Null);
+        Assert.That(node.Packages.Install(Found(node.Packages.Find(Rpms.Kernel)).Package!), Is.Null);
         Assert.That(PackageNode.Has(Ten), Is.True);
     });
 
@@ -193,7 +193,7 @@ internal sealed class PackagesTests
         node.Configure(node.Sign());
         node.ImportKey();
         Assert.That(
-            Refused(node.Packages.Newest(Rpms.Kernel)),
+            Refused(node.Packages.Find(Rpms.Kernel)),
             Has.Property("Id").EqualTo("patch.signature").And.Property("Why").Contains("GPG check FAILED"));
         Assert.That(PackageNode.Fetched(), Is.Empty);
     });
@@ -204,7 +204,7 @@ internal sealed class PackagesTests
         [], [Ten], node =>
     {
         File.AppendAllText("/etc/dnf/dnf.conf", "localpkg_gpgcheck=1\n");
-        Assert.That(node.Packages.Install(Found(node.Packages.Newest(Rpms.Kernel)).Package!), Is.Null);
+        Assert.That(node.Packages.Install(Found(node.Packages.Find(Rpms.Kernel)).Package!), Is.Null);
         Assert.That(PackageNode.Has(Ten), Is.True);
     });
 
@@ -222,7 +222,7 @@ internal sealed class PackagesTests
 
         node.Configure(node.Sign(Ten));
         Assert.That(
-            Refused(node.Packages.Newest(Rpms.Kernel)),
+            Refused(node.Packages.Find(Rpms.Kernel)),
             Has.Property("Id").EqualTo("patch.signature").And.Property("Why").Contains(words));
         Assert.That(PackageNode.Fetched(), Is.Empty);
     });
@@ -232,7 +232,7 @@ internal sealed class PackagesTests
         {
             node.Configure("gpgcheck=1");
             Assert.That(
-                Refused(node.Packages.Newest(Rpms.Kernel)),
+                Refused(node.Packages.Find(Rpms.Kernel)),
                 Has.Property("Id").EqualTo("patch.transaction").And.Property("Why")
                     .Contains("you do not have any GPG public keys"));
             Assert.That(PackageNode.Fetched(), Does.Not.Contain(Path.GetFileName(Ten)));
@@ -242,7 +242,7 @@ internal sealed class PackagesTests
     public void the_transaction_is_checked_again_before_the_installation() => PackageNode.Run(
         [], [Rpms.Patch(13, more: "Obsoletes: old-patches")], node =>
     {
-        var module = Found(node.Packages.Newest(Rpms.Kernel));
+        var module = Found(node.Packages.Find(Rpms.Kernel));
         PackageNode.Install(Rpms.Other("old-patches"));
         Assert.That(
             node.Packages.Install(module.Package!),
@@ -253,7 +253,7 @@ internal sealed class PackagesTests
     [Test]
     public void nothing_is_installed_if_the_node_must_return_to_service() => PackageNode.Run([], [Ten], node =>
     {
-        var package = Found(node.Packages.Newest(Rpms.Kernel)).Package!;
+        var package = Found(node.Packages.Find(Rpms.Kernel)).Package!;
         Assert.That(node.Packages.Install(package, () => true), Does.Contain("return to service"));
         Assert.That(PackageNode.Has(Ten), Is.False);
         Assert.That(node.Packages.Install(package, () => false), Is.Null);
@@ -262,7 +262,7 @@ internal sealed class PackagesTests
     [Test]
     public void installing_twice_does_nothing_and_needs_no_dnf() => PackageNode.Run([], [Ten], node =>
     {
-        var module = Found(node.Packages.Newest(Rpms.Kernel));
+        var module = Found(node.Packages.Find(Rpms.Kernel));
         Assert.That(node.Packages.Install(module.Package!), Is.Null);
         PackageNode.Tool("dnf", "exit 1");
         Assert.That(node.Packages.Install(module.Package!), Is.Null);
@@ -271,7 +271,7 @@ internal sealed class PackagesTests
     [Test]
     public void a_deleted_download_is_repeated() => PackageNode.Run([], [Ten], node =>
     {
-        var module = Found(node.Packages.Newest(Rpms.Kernel));
+        var module = Found(node.Packages.Find(Rpms.Kernel));
         Directory.Delete(Paths.Packages, recursive: true);
         Assert.That(node.Packages.Install(module.Package!), Is.Null);
         Assert.That(PackageNode.Has(Ten), Is.True);
@@ -281,7 +281,7 @@ internal sealed class PackagesTests
     [Test]
     public void a_module_that_a_killed_dnf_left_is_no_problem() => PackageNode.Run([], [Ten], node =>
     {
-        var module = Found(node.Packages.Newest(Rpms.Kernel));
+        var module = Found(node.Packages.Find(Rpms.Kernel));
         Directory.CreateDirectory(Path.GetDirectoryName(module.Path)!);
         File.WriteAllText(module.Path, "half a mod");
         Assert.That(node.Packages.Install(module.Package!), Is.Null);
@@ -294,7 +294,7 @@ internal sealed class PackagesTests
     public void a_patch_arrives_when_it_is_downloaded_or_installed() => PackageNode.Run([], [Ten], node =>
     {
         var before = DateTimeOffset.UtcNow.AddSeconds(-2);
-        var offered = Found(node.Packages.Newest(Rpms.Kernel));
+        var offered = Found(node.Packages.Find(Rpms.Kernel));
         Assert.That(node.Packages.ReadArrival(offered), Is.GreaterThan(before));
 
         Assert.That(node.Packages.Install(offered.Package!), Is.Null);
@@ -307,7 +307,7 @@ internal sealed class PackagesTests
     public void an_installed_package_without_its_module_is_reported() => PackageNode.Run([Ten], [Ten], node =>
     {
         File.Delete(Rpms.PathOf(10));
-        var refusal = Refused(node.Packages.Newest(Rpms.Kernel));
+        var refusal = Refused(node.Packages.Find(Rpms.Kernel));
         const string Reinstall = "dnf reinstall --disableexcludes=all ";
         Assert.That((refusal.Id, refusal.Remedy), Is.EqualTo(("patch.gone", Reinstall + Rpms.NameOf(Ten))));
     });
