@@ -41,12 +41,9 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
 
     private UpdateRequest? WatchAgreed(UpdateRequest request, Run? last)
     {
+        // A hook may give each node another kernel, and the next node must try this one under load (law 12).
         if (HasUpdated(last, request))
-        {
-            var kernel = request.Kernel.Length > 0 ? request.Kernel : ports.Kernel.Read().Release;
-            return (request with { Kernel = kernel }).WithDone(Node);
-        }
-
+            return (request with { Kernel = last!.NewKernel!.To }).WithDone(Node);
         if (request.IsByHook)
             return request;
         if (!ports.Updater.HasDownloads() || ports.Updater.ReadPrepared(request.Id) is not { Problem: null } prepared)

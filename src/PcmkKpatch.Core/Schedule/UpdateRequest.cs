@@ -46,8 +46,8 @@ public sealed record UpdateRequest
     public bool IsByHook => Kind is UpdateKind.Hook or UpdateKind.HookAndReboot;
 
     /// <summary>
-    /// The release of the kernel that all nodes run afterwards. With the hook, it is empty until the first node is
-    /// done, and then that of this node.
+    /// The release of the kernel that all nodes run afterwards. With the hook, it is that of the node that was done
+    /// last, and empty before.
     /// </summary>
     public required string Kernel { get; init; }
 

@@ -198,8 +198,26 @@ public sealed class HookTests
         story.UntilEnded();
 
         Assert.That(story.World.Nodes.Select(node => node.Kernel.Running), Is.All.EqualTo(SimKernel.NewerRelease));
-        Assert.That(story.World.Nodes.Select(node => node.Disk.Last!.Trial?.Subject.Kernel),
-            Has.Some.EqualTo(SimKernel.NewerRelease));
+        var runs = story.World.Nodes.SelectMany(node => node.Disk.History).Where(run => run.Update is not null);
+        Assert.That(runs.Select(run => run.Trial?.Subject.Kernel), Has.Some.EqualTo(SimKernel.NewerRelease));
+    }
+
+    [Test]
+    public void a_kernel_that_only_later_nodes_get_from_the_hook_is_tried_too()
+    {
+        var story = Requested(UpdateKind.HookAndReboot, Options.Policy with { Order = "nodea,nodeb,nodec" });
+        story.World.Nodes[1..].ForEach(node => node.Packages.Offered["kernel"] = SimKernel.NewerRelease);
+
+        story.UntilEnded();
+
+        var runs = story.World.Nodes.Select(node => node.Disk.History.Single(run => run.Update is not null))
+            .Select(run => (run.Node, run.NewKernel!.To, run.Trial?.Subject.Kernel));
+        Assert.That(runs, Is.EqualTo(new (string, string, string?)[]
+        {
+            ("nodea", SimKernel.Release, null),
+            ("nodeb", SimKernel.NewerRelease, SimKernel.Release),
+            ("nodec", SimKernel.NewerRelease, SimKernel.NewerRelease),
+        }));
     }
 
     [Test]
