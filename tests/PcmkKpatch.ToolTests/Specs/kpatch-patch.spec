@@ -1,7 +1,9 @@
 # A stand-in for the packages that hold live patches on RHEL, as like them as matters here: the name, what it provides and asks for, the path of
 # the module, and scriptlets that act at once. Here they only leave a trace, unless "loads" is defined.
+# "cves" replaces the changelog by one entry for this version.
 %{!?patch_version: %global patch_version 1}
 %{!?patch_release: %global patch_release 1}
+%{!?patch_dist: %global patch_dist el9_3}
 %{!?family: %global family 5_14_0-362_8_1}
 %global file kpatch-%{family}-%{patch_version}-%{patch_release}.ko
 %{!?modules: %global modules 1}
@@ -14,11 +16,11 @@
 
 Name:           kpatch-patch-%{family}
 Version:        %{patch_version}
-Release:        %{patch_release}.el9_3
+Release:        %{patch_release}.%{patch_dist}
 Summary:        Live patch of the tests
 License:        GPL-2.0-or-later
 Provides:       kpatch-patch = %{kernel_release}
-Provides:       kpatch-patch = 5.14.0-362.8.1.el9_3
+Provides:       kpatch-patch = %{lua: print((rpm.expand("%{kernel_release}"):gsub("%.x86_64$", "")))}
 Conflicts:      %{name} < %{version}-%{release}
 Requires:       kpatch >= 0.6.1-1
 Requires:       kernel-uname-r = %{kernel_release}
@@ -71,8 +73,13 @@ exit 0
 %{folder}
 
 %changelog
+%if 0%{?cves:1}
+* Thu Jan 11 2024 The tests <tests@invalid> [%{version}-%{release}]
+- A fix {%{cves}}
+%else
 * Thu Jan 11 2024 A Person <person@invalid> [1-3.el9_3]
 - kernel: netfilter: use after free [2253986] {CVE-2023-6817}
 
 * Fri Dec 01 2023 A Person <person@invalid> [1-2.el9_3]
 - kernel: nvmet [2247939] {CVE-2023-5178}
+%endif
