@@ -2,11 +2,10 @@
 
 import pytest
 
-import advisories
 from advisories import advisory
-from packages import KERNEL, SPECS, Repository
+from packages import KERNEL, Repository, build_empty_patch, build_kernel
 
-NEWER, NEXT_MINOR = "362.18.1.el9_3", "427.13.1.el9_4"
+NEWER, NEXT_MINOR = "5.14.0-362.18.1.el9_3.x86_64", "5.14.0-427.13.1.el9_4.x86_64"
 # The changelog of the patch names it.
 FIXED = "CVE-2023-6817"
 
@@ -21,7 +20,6 @@ def repository(rollout):
     finally:
         for index in rollout.nodes:
             rollout.lab.kernel_reset(index)
-            rollout.lab.on(index, f"rm -rf /{advisories.FOLDER}")
         rollout.change(patch="")
         repository.undo()
         rollout.install_patch()
@@ -47,33 +45,29 @@ def notices(rollout, event):
 
 
 def test_the_answer_follows_the_advisories_and_the_patches(rollout, repository, tmp_path):
-    lab = rollout.lab
-    kernels = [advisories.build_kernel(tmp_path, NEWER)]
-    first = advisory("TEST-1", "Important", [FIXED], NEWER)
+    kernel = build_kernel(tmp_path, NEWER)
+    first = advisory("TEST-1", "Important", [FIXED], kernel)
 
     # No patch is in force that a package knows, and dnf has no metadata. After the rollout, the answer comes by itself.
-    advisories.publish(lab, tmp_path, kernels, [first])
-    rollout.module = repository.offer(max(3, rollout.next_number()))
+    repository.advise([first], *kernel)
+    rollout.module = repository.offer(rollout.next_number(), cves=FIXED)
     rollout.change(patch="package")
     rollout.wait_done()
     wait_for_answer(rollout, "wait")
     assert "not known" not in say(rollout, "status")
 
-    second = advisory("TEST-2", "Critical", ["CVE-2024-1086"], NEWER).replace("08:00", "09:00")
-    advisories.publish(lab, tmp_path, kernels, [first, second])
+    second = advisory("TEST-2", "Critical", ["CVE-2024-1086"], kernel).replace("08:00", "09:00")
+    repository.advise([first, second])
     check_again(rollout)
     wait_for_answer(rollout, "reboot")
     assert "TEST-2 is critical" in say(rollout, "status")
     assert "kernel.cves-open" in say(rollout, "check")
 
-    newest = f"5.14.0-{NEXT_MINOR}.x86_64"
-    empty = advisories.build_all(SPECS / "other.spec", tmp_path, other="kpatch-patch-5_14_0-427_13_1", other_version="0",
-                                 more=f"Provides: kpatch-patch = {newest}")
-    advisories.publish(lab, tmp_path, [*kernels, advisories.build_kernel(tmp_path, NEXT_MINOR), *empty], [first])
+    repository.advise([first], *build_kernel(tmp_path, NEXT_MINOR), build_empty_patch(tmp_path, NEXT_MINOR))
     check_again(rollout)
     check_again(rollout)
     wait_for_answer(rollout, "unknown")
     for text in (say(rollout, "status"), say(rollout, "check"), *notices(rollout, "patches-ended")):
-        assert f"{KERNEL} have probably ended" in text and f"kernel-{newest}" in text, text
+        assert f"{KERNEL} have probably ended" in text and "pcmk-kpatch update" in text, text
     assert len(notices(rollout, "patches-ended")) == 1
-    assert f'pcmk_kpatch_node_patches_ended{{node="node1",newest="{newest}"}} 1' in say(rollout, "metrics")
+    assert f'pcmk_kpatch_node_patches_ended{{node="node1",newest="{NEXT_MINOR}"}} 1' in say(rollout, "metrics")

@@ -8,7 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from nodelab import Lab, held
-from packages import KERNEL, Repository, make_like_rhel
+from packages import KERNEL, Repository
+from rhel import give_real_kpatch
 from rollout import Observer, Rollout
 
 MEMBERS, REMOTE = (1, 2), 3
@@ -28,7 +29,7 @@ def repository(rollout):
     repository = Repository(rollout.lab)
     repository.prepare()
     for index in ALL:
-        make_like_rhel(rollout.lab.disk(index))
+        give_real_kpatch(rollout.lab.disk(index))
     yield repository
     repository.undo()
 
@@ -36,7 +37,7 @@ def repository(rollout):
 def dnf(rollout, command: str, nodes=ALL) -> list:
     """Runs dnf on the nodes at the same moment. Returns our lines in the output of each."""
     def on(index: int) -> list:
-        result = rollout.lab.on(index, f"dnf -y {command} 2>&1", timeout=180)
+        result = rollout.lab.on(index, f"dnf -y --refresh {command} 2>&1", timeout=180)
         print(result.stdout)
         return [line for line in result.stdout.splitlines() if line.startswith("pcmk-kpatch: ")]
     with ThreadPoolExecutor(len(nodes)) as pool:
@@ -60,7 +61,7 @@ def test_without_the_resource_a_patch_is_loaded_at_once(rollout, repository):
 def test_check_notices_a_kpatch_utility_that_the_triggers_do_not_stop(rollout, repository):
     rollout.lab.kpatch(1, True)
     assert unsafe(rollout) == {"kpatch.unguarded", "kpatch.not-excluded"}
-    make_like_rhel(rollout.lab.disk(1))
+    give_real_kpatch(rollout.lab.disk(1))
 
 
 def test_without_permission_dnf_and_a_notice_say_that_the_patch_waits(rollout, repository):

@@ -23,7 +23,10 @@ chmod 755 /srv/app/DEBIAN/postinst
 dpkg-deb --build /srv/app app.deb
 { cat /srv/app/DEBIAN/control; echo Filename: ./app.deb; echo Size: $(stat -c %s app.deb); echo SHA256: $(sha256sum <app.deb | cut -c -64); } >Packages
 rm -rf /etc/apt/sources.list.d/*
-echo 'deb [trusted=yes] copy:/srv/debs ./' >/etc/apt/sources.list
+echo 'deb [trusted=yes] http://127.0.0.1:8080/debs ./' >/etc/apt/sources.list
+# The tree may have the proxy of the machine on which it was built.
+echo 'Acquire::http::Proxy::127.0.0.1 "DIRECT";' >/etc/apt/apt.conf.d/lab
+systemctl enable --now lab-web.socket
 """
 
 

@@ -3,18 +3,23 @@ root of its own, in which the cluster is stopped. insmod only writes a log there
 
 import shutil
 import socket
+import threading
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
 
 from nodelab.command import run
 from nodelab.rootfs import RELEASES, ensure_base
-from packages import KERNEL, NAME, build_base, build_patch, build_product, make_like_rhel
+from packages import KERNEL, NAME, build_base, build_patch, build_product
+from repositories import SignedFolder, settings
+from rhel import give_real_kpatch, set_up_dnf
 
 OTHER_KERNEL = "5.14.0-427.13.1.el9_4.x86_64"
 PROGRAM = "/usr/libexec/pcmk-kpatch/pcmk-kpatch"
 CIB = "var/lib/pacemaker/cib/cib.xml"
-DNF = "dnf -y --releasever=9 --nogpgcheck --disablerepo='*' --repofrompath=patches,/repo/patches"
+DNF = "dnf -y"
 LEFT = "is not loaded now, but left to a rollout"
 # What a bash script sees that the scriptlet of a patch starts.
 SHOW = "bash -c 'echo \"seen: ${OWN-}\"'"
@@ -25,13 +30,14 @@ def built(tmp_path_factory):
     """The packages. A root has them in /repo. /repo/patches is a repository with the patches 9 and 10."""
     scratch = tmp_path_factory.mktemp("packages")
     repo = scratch / "repo"
-    for folder in ("patches", "base"):
-        (repo / folder).mkdir(parents=True)
+    (repo / "base").mkdir(parents=True)
     for file in build_base(scratch):
         shutil.copy(file, repo / "base")
-    for number in (9, 10):
-        shutil.copy(build_patch(scratch, number, loads=1)[1], repo / f"patches/{number}.rpm")
-    run(["createrepo_c", "--quiet", repo / "patches"])
+    signed = SignedFolder("patches")
+    signed.add(*(build_patch(scratch, number, loads=1)[1].rename(scratch / f"{number}.rpm") for number in (9, 10)))
+    shutil.copytree(signed.folder, repo / "patches")
+    (repo / "key").write_text(signed.key)
+    signed.remove()
     others = {
         "ours": build_product(scratch),
         "next": build_product(scratch, dist=".next"),
@@ -45,10 +51,19 @@ def built(tmp_path_factory):
     shutil.rmtree(scratch)
 
 
+@pytest.fixture(scope="module")
+def server(built):
+    """The address of a web server for the packages."""
+    with ThreadingHTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=built)) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield f"http://127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
 class Root:
     """A node's tree with a layer in memory. Patch 9 is installed and was loaded, and then our package was installed."""
 
-    def __init__(self, folder: Path, release: str, repo: Path):
+    def __init__(self, folder: Path, release: str, repo: Path, server: str):
         self.path = folder / "root"
         run(["mount", "-t", "tmpfs", "tmpfs", folder])
         for name in ("upper", "work", "root"):
@@ -61,10 +76,11 @@ class Root:
         run(["mount", "-t", "proc", "proc", self.path / "proc"])
         run(["mount", "--bind", self.path / "osrelease", self.path / "proc/sys/kernel/osrelease"])
         run(["mount", "--bind", "/dev/null", self.write("dev/null", "")])
-        make_like_rhel(self.path)
-        self.write("etc/rpm/macros", "%_dbpath /var/lib/rpm\n")
+        give_real_kpatch(self.path)
+        set_up_dnf(self.path)
+        self.write("etc/yum.repos.d/patches.repo", settings("patches", server))
         self.write("usr/sbin/insmod", '#!/bin/sh\nbasename "$1" >>/loaded\n').chmod(0o755)
-        self.type("rpm -U --nodeps /repo/base/*.rpm /repo/patches/9.rpm && rm /loaded && rpm -U --nodeps /repo/ours.rpm")
+        self.type("rpm --import /repo/key && rpm -U --nodeps /repo/base/*.rpm /repo/patches/9.rpm && rm /loaded && rpm -U --nodeps /repo/ours.rpm")
 
     def write(self, name: str, text: str) -> Path:
         file = self.path / name
@@ -85,7 +101,7 @@ class Root:
             <constraints>{ban}</constraints></configuration></cib>""")
 
     def type(self, command: str, check: bool = True) -> str:
-        output = run(["chroot", self.path, "bash", "-c", f"exec 2>&1; {command}"], check=check, timeout=600).stdout
+        output = run(["chroot", self.path, "bash", "-c", f"exec 2>&1; export no_proxy=127.0.0.1; {command}"], check=check, timeout=600).stdout
         assert not check or ("scriptlet failed" not in output and "lua" not in output), output
         return output
 
@@ -97,9 +113,9 @@ class Root:
 
 
 @pytest.fixture(params=RELEASES)
-def root(request, built, tmp_path):
+def root(request, built, server, tmp_path):
     try:
-        root = Root(tmp_path, request.param, built)
+        root = Root(tmp_path, request.param, built, server)
         root.define()
         yield root
     finally:
@@ -124,8 +140,6 @@ def test_a_new_patch_is_left_to_the_rollout_and_the_old_one_stays_for_the_boot(r
 
 
 def test_a_patch_from_dnf_automatic_is_left_to_the_rollout(root):
-    root.write("etc/dnf/vars/releasever", "9\n")
-    root.write("etc/yum.repos.d/patches.repo", "[patches]\nname=patches\nbaseurl=file:///repo/patches\ngpgcheck=0\n")
     root.write("automatic.conf", "[commands]\napply_updates=yes\nnetwork_online_timeout=0\n[emitters]\nemit_via=stdio\n")
     # Debian has its module, but not the command.
     root.type("python3 -c 'import sys, dnf.automatic.main as m; sys.exit(m.main([\"/automatic.conf\"]))'")

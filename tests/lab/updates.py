@@ -1,99 +1,48 @@
 """Nodes that "pcmk-kpatch update" can update: an RPM database, a signed repository, and a boot loader.
 
-The nodes' kernel is simulated. A stand-in for grubby chooses its release, and a unit applies that at boot."""
+The nodes' kernel is simulated. Stand-ins for GRUB's tools choose its release, and a unit applies that at boot."""
 
 from __future__ import annotations
 
 import json
-import shutil
-import tempfile
 from pathlib import Path
 
-from nodelab.command import run
-from packages import build, build_patch
+from packages import build, build_base, build_empty_patch, build_kernel, build_patch, family_of
+from repositories import SignedFolder
+from rhel import give_boot_loader, give_versionlock, set_up_dnf
 
-DEFAULT = "/etc/lab-default-kernel"
-
-GRUBBY = f"""#!/bin/sh
-case $1 in
---default-kernel) echo "/boot/vmlinuz-$(cat {DEFAULT})" ;;
---info=ALL) printf '%s\\n' index=0 id=0 "kernel=/boot/vmlinuz-$(cat {DEFAULT})" initrd=/boot/initramfs ;;
---set-default) printf %s "${{2#/boot/vmlinuz-}}" >{DEFAULT} ;;
-*) exit 64 ;;
-esac
-"""
-
-# If a node has the file /etc/lab-only-kernel, it always boots the kernel in that file.
-BOOT = f"""[Unit]
-Description=Simulated boot loader
-DefaultDependencies=no
-After=local-fs.target
-Before=sysinit.target
-ConditionPathExists={DEFAULT}
-
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=/bin/sh -c 'if test -e /etc/lab-only-kernel; then cp /etc/lab-only-kernel /run/osrelease; \\
-    else cp {DEFAULT} /run/osrelease; fi; mount --bind /run/osrelease /proc/sys/kernel/osrelease'
-
-[Install]
-WantedBy=sysinit.target
-"""
+DOWNLOADS = "/var/cache/pcmk-kpatch-update"
+MINOR_RELEASES = {"362": "el9_3", "427": "el9_4", "503": "el9_5"}
 
 
-def give_boot_loader(lab, index: int, release: str) -> None:
-    """The node runs that kernel now, and its default kernel after each boot."""
-    lab.kernel(index, vermagic="lax")
-    lab.on(index, ["tee", "/usr/sbin/grubby"], stdin=GRUBBY)
-    lab.on(index, ["tee", "/etc/systemd/system/lab-boot.service"], stdin=BOOT)
-    lab.on(index, f"chmod 755 /usr/sbin/grubby; printf %s {release} >{DEFAULT}; echo initramfs >/boot/initramfs; systemctl enable --now lab-boot.service")
+def dist_of(kernel: str) -> str:
+    return MINOR_RELEASES[kernel.partition(".")[0]]
 
 
 def release_of(kernel: str) -> str:
-    return f"5.14.0-{kernel}.el9_3.x86_64"
+    """What uname prints for a kernel like 362.8.1."""
+    return f"5.14.0-{kernel}.{dist_of(kernel)}.x86_64"
 
 
-class SignedRepository:
-    """Packages, and the key with which they are signed."""
+class SignedRepository(SignedFolder):
+    """Builds packages, too. They are in the repository after add()."""
 
     def __init__(self) -> None:
-        self.scratch = Path(tempfile.mkdtemp(prefix="lab-updates-"))
-        self.folder = self.scratch / "offered"
-        self.folder.mkdir()
-        self._home = self.scratch / "gnupg"
-        self._home.mkdir(mode=0o700)
-        self._gpg("--passphrase", "", "--quick-gen-key", "Tests <tests@invalid>", "rsa2048", "sign", "never")
-        (self.folder / "key").write_text(self._gpg("--armor", "--export"))
-
-    def remove(self) -> None:
-        run(["gpgconf", "--homedir", self._home, "--kill", "all"])
-        shutil.rmtree(self.scratch)
+        super().__init__("updates")
 
     def program(self, name: str, version, **macros) -> Path:
         return build(self.scratch, "program", program=name, program_version=version, **macros)
 
-    def kernel(self, kernel: str) -> list:
-        return [self.program(name, "5.14.0", program_release=f"{kernel}.el9_3", is_kernel=1) for name in ("kernel-core", "kernel-modules-extra")]
+    def kernel(self, kernel: str, **macros) -> list:
+        return build_kernel(self.scratch, release_of(kernel), **macros)
 
-    def patch(self, kernel: str, number: int = 1, behaviour: str = "") -> tuple:
+    def patch(self, kernel: str, number: int = 1, behaviour: str = "", **macros) -> tuple:
         """A live patch for that kernel: its module, and its package."""
-        return build_patch(self.scratch, number, family=f"5_14_0-{kernel.replace('.', '_')}", behaviour=behaviour, kernel_release=release_of(kernel))
+        release = release_of(kernel)
+        return build_patch(self.scratch, number, family_of(release), behaviour, kernel_release=release, patch_dist=dist_of(kernel), **macros)
 
-    def add(self, *files: Path, signed: bool = True) -> None:
-        copies = [shutil.copy(file, self.folder) for file in files]
-        if copies and signed:
-            run(["rpmsign", "--define", "__gpg /usr/bin/gpg", "--define", "_gpg_name Tests", "--define", f"_gpg_path {self._home}", "--addsign", *copies],
-                timeout=600)
-        run(["createrepo_c", "--quiet", self.folder], timeout=600)
-
-    def take_back(self, pattern: str) -> None:
-        for file in self.folder.glob(pattern):
-            file.unlink()
-        self.add()
-
-    def _gpg(self, *arguments: str) -> str:
-        return run(["gpg", "--homedir", self._home, "--batch", "--quiet", *arguments]).stdout
+    def empty_patch(self, kernel: str, **macros) -> Path:
+        return build_empty_patch(self.scratch, release_of(kernel), **macros)
 
 
 class Updates:
@@ -104,29 +53,23 @@ class Updates:
     def __init__(self, rollout, repository: SignedRepository):
         self.rollout, self.lab, self.repository = rollout, rollout.lab, repository
 
-    def prepare(self, *programs: Path) -> None:
-        """Installs these packages, a kernel, and what a live patch requires."""
-        scratch = self.repository.scratch
-        base = [*programs, *self.repository.kernel(self.KERNEL), build(scratch, "other", other="kpatch", other_version="0.9.7"),
-                build(scratch, "other", other="bash", other_version="5", more="Provides: /bin/sh")]
-        self.repository.add()
-        self.publish()
+    def prepare(self, *programs: Path, age: int = 0) -> None:
+        """Installs these packages, a kernel that is `age` days old, and what a live patch requires.
+
+        The repository has them too, because Red Hat's keep all versions."""
+        base = [*programs, *build_base(self.repository.scratch, release_of(self.KERNEL), age)]
+        self.repository.add(*base)
         for index in self.rollout.nodes:
-            give_boot_loader(self.lab, index, release_of(self.KERNEL))
-            self.lab.on(index, "mkdir -p /etc/rpm /etc/dnf/vars /etc/yum.repos.d /etc/lab-scriptlets /srv/base; "
-                               "echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros; echo 9 >/etc/dnf/vars/releasever")
-            # As Red Hat's: without a refresh, dnf would not see a new package for a day.
-            self.lab.on(index, ["tee", "/etc/yum.repos.d/updates.repo"],
-                        stdin="[updates]\nname=updates\nbaseurl=file:///srv/updates\ngpgcheck=1\nmetadata_expire=86400\n")
-            for file in base:
-                shutil.copy(file, self.lab.disk(index) / "srv/base")
-            self.lab.on(index, "rpm --import /srv/updates/key && rpm --install --noscripts --nodeps /srv/base/*.rpm", timeout=300)
+            set_up_dnf(self.lab.disk(index))
+            give_versionlock(self.lab.disk(index))
+            give_boot_loader(self.lab, index)
+            self.repository.subscribe(self.lab, index)
+            self.lab.on(index, ["rpm", "--install", "--nopre", "--nopost", "--nodeps", *(f"/srv/updates/{file.name}" for file in base)], timeout=300)
+            self.lab.on(index, "mkdir /etc/lab-scriptlets && systemctl enable --now lab-boot.service")
 
     def publish(self, nodes=None) -> None:
         for index in nodes or self.rollout.nodes:
-            target = self.lab.disk(index) / "srv/updates"
-            shutil.rmtree(target, ignore_errors=True)
-            shutil.copytree(self.repository.folder, target)
+            self.repository.publish(self.lab, index)
 
     def offer(self, nodes=None, **versions) -> None:
         self.repository.add(*(self.repository.program(name, version) for name, version in versions.items()))
@@ -145,11 +88,15 @@ class Updates:
         """The installed versions on each node."""
         return [self.lab.on(index, ["rpm", "-q", "--qf", "%{version} ", name]).stdout.strip() for index in self.rollout.nodes]
 
+    def downloads(self, index: int) -> list:
+        """The files of the packages that the node has downloaded for the update."""
+        return sorted(file.name for file in (self.lab.disk(index) / DOWNLOADS[1:]).glob("*.rpm"))
+
     def boots(self) -> list:
         return [self.lab.on(index, ["cat", "/proc/sys/kernel/random/boot_id"]).stdout for index in self.rollout.nodes]
 
     def kernels(self) -> list:
-        return [self.lab.on(index, ["cat", "/proc/sys/kernel/osrelease"]).stdout.strip() for index in self.rollout.nodes]
+        return [self.lab.on(index, ["uname", "-r"]).stdout.strip() for index in self.rollout.nodes]
 
     def is_requested(self) -> bool:
         """Read without the product."""

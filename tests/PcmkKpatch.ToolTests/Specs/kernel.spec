@@ -96,11 +96,13 @@ echo "kernel-core-%{version} $(pgrep -x 'corosync|pacemakerd' >/dev/null && echo
 if command -v grubby >/dev/null; then
     cp %{folder}/vmlinuz /boot/vmlinuz-%{uname}
     echo initramfs >/boot/initramfs-%{uname}.img
+    [ ! -d /boot/loader/entries ] || printf '%%s\n' 'title RHEL (%{uname})' 'version %{uname}' 'linux /vmlinuz-%{uname}' \
+        'initrd /initramfs-%{uname}.img $tuned_initrd' >/boot/loader/entries/$(cat /etc/machine-id)-%{uname}.conf
     grubby --set-default /boot/vmlinuz-%{uname}
 fi
 
 %preun core
-! command -v grubby >/dev/null || rm -f /boot/vmlinuz-%{uname} /boot/initramfs-%{uname}.img
+! command -v grubby >/dev/null || rm -f /boot/vmlinuz-%{uname} /boot/initramfs-%{uname}.img /boot/loader/entries/*-%{uname}.conf
 rm -f %{folder}/modules.dep
 
 %files

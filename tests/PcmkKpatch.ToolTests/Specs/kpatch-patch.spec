@@ -1,6 +1,6 @@
 # A stand-in for the packages that hold live patches on RHEL, as like them as matters here: the name, what it provides and asks for, the path of
 # the module, and scriptlets that act at once. Here they only leave a trace, unless "loads" is defined.
-# "cves" replaces the changelog by one entry for this version.
+# "cves" replaces the changelog by one entry for this version. With "empty" it has no files and no scriptlets, like the package 0-0.
 %{!?patch_version: %global patch_version 1}
 %{!?patch_release: %global patch_release 1}
 %{!?patch_dist: %global patch_dist el9_3}
@@ -29,6 +29,9 @@ Requires:       kernel-uname-r = %{kernel_release}
 %description
 Nothing but a test.
 
+%if 0%{?empty}
+%files
+%else
 %install
 mkdir -p %{buildroot}%{folder}
 for number in $(seq %{modules}); do
@@ -71,9 +74,13 @@ exit 0
 
 %files
 %{folder}
+%endif
 
 %changelog
-%if 0%{?cves:1}
+%if 0%{?empty}
+* Tue Oct 24 2023 The tests <tests@invalid> [%{version}-%{release}]
+- An empty patch
+%elif 0%{?cves:1}
 * Thu Jan 11 2024 The tests <tests@invalid> [%{version}-%{release}]
 - A fix {%{cves}}
 %else
