@@ -38,7 +38,7 @@ SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
 
-.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-update bench-plan bench-status bench-self-check bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
+.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-update bench-plan bench-status bench-dnf bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-19s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -238,9 +238,10 @@ out/bench/%: bench/%.c
 	@mkdir -p $(@D)
 	gcc -O2 -Wall -Werror -o $@ $<
 
-bench: bench-product out/bench/measure ## compare rollouts and updates with an administrator's script, and the monitor with ocf:pacemaker:Dummy
+bench: bench-product out/bench/measure ## compare rollouts and updates with an administrator's script, the monitor with ocf:pacemaker:Dummy, and queries with dnf
 	@tests/inside tools bench/run out/bench/product out/bench/measure
 	@tests/inside tools bench/update out/bench/product
+	@tests/inside tools bench/dnf out/bench/product out/bench/measure
 
 bench-update: bench-product ## only compare "pcmk-kpatch update" with the vendor's steps, and measure it with 2,000 packages
 	@tests/inside tools bench/update out/bench/product
@@ -251,8 +252,8 @@ bench-plan: can-run-tools $(PRODUCT) out/bench/measure out/bench/clocked ## meas
 bench-status: bench-product out/bench/measure ## measure status compared with crm_mon, and the CPU usage of status --watch, on three nodes
 	@tests/inside tools bench/status out/bench/product out/bench/measure
 
-bench-self-check: bench-product out/bench/clocked out/bench/measure ## measure the hourly self-check with 2,000 packages and 10,000 advisories, compared with its dnf calls
-	@tests/inside tools bench/self-check out/bench/product out/bench/clocked out/bench/measure
+bench-dnf: bench-product out/bench/measure ## only compare the preview of "update" and the self-check with dnf, on a repository of RHEL's size
+	@tests/inside tools bench/dnf out/bench/product out/bench/measure
 
 bench-rollouts: bench-product ## measure rollouts over NODES (default 3 8 16), compared with a single run
 	@tests/inside tools bench/rollouts out/bench/product $(NODES)
