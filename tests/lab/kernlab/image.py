@@ -11,12 +11,13 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from nodelab.command import run
+from nodelab.errors import LabError
 from nodelab.furniture import MASKED
 from nodelab.places import ROOTFS_FILES, state_folder
 from nodelab.rootfs import locked, remove_tree
 
 from . import grub, kernel
-from .places import MACHINE_FILES, SHARED_MACHINE_FILES
+from .places import MACHINE_FILES, RPM_MACHINE_FILES, SHARED_MACHINE_FILES
 from .trees import kernel_release, kernel_tree, kpatch_tree, machine_tree, older_kernel_tree
 
 # Increase this if you change how images are built.
@@ -26,6 +27,9 @@ SIZE = "3G"
 
 # The machine's own kernel provides these file systems, so they are not disabled as in the node lab.
 NOT_MASKED = ("sys-kernel-debug.mount", "sys-kernel-tracing.mount", "sys-kernel-config.mount")
+
+# dracut asks udev for the drivers that its initramfs needs, and udev loads the others.
+RPM_NOT_MASKED = ("systemd-udevd.service", "systemd-udev-trigger.service")
 
 ENABLED = {
     "sysinit.target": ("kernlab-agent.service",),
@@ -41,6 +45,9 @@ SHARED_ENABLED = {"sysinit.target": ("kernlab-shared.service",), "multi-user.tar
 # Only the cluster's agents may start these services. These are patterns for glob, because the links of the units lead
 # nowhere outside of the machine.
 SHARED_NOT_ENABLED = ("dlm.*", "lvm*.*")
+
+# The files that the machines of a kind have in addition to MACHINE_FILES.
+MORE_FILES = {"shared": (SHARED_MACHINE_FILES,), "rpm": (RPM_MACHINE_FILES,)}
 
 # Debian 12 has no package of the kpatch utility. The shell script of Debian 13 also works there.
 KPATCH_FILES = ("usr/sbin/kpatch", "usr/lib/systemd/system/kpatch.service")
@@ -64,7 +71,7 @@ class Image:
 
     @property
     def grub(self) -> Path:
-        """Only exists if the machine has two kernels. Then GRUB starts them."""
+        """Only exists if GRUB starts the machine's kernels."""
         return self.folder / "grub"
 
     @property
@@ -83,17 +90,17 @@ class Image:
         return json.loads((self.folder / "image.json").read_text())
 
 
-def ensure_image(release: str, say=print, shared: bool = False, with_grub: bool = False) -> Image:
+def ensure_image(release: str, say=print, kind: str = "machine") -> Image:
     """The image of a release. Builds it if it does not exist.
 
-    shared: for machines with shared disks. with_grub: also with an older kernel, and with GRUB."""
-    kind = "shared" if shared else "grub" if with_grub else "machine"
+    kind: "machine", "shared" for machines with shared disks, "grub" also with an older kernel and with GRUB, or "rpm"
+    with GRUB and only the older kernel."""
     userland = machine_tree(release, say, kind)
-    systems = [kernel_tree(release, say), *([older_kernel_tree(release, say)] if with_grub else [])]
+    systems = [kernel_tree(release, say), *([older_kernel_tree(release, say)] if kind in ("grub", "rpm") else [])]
     lender = kpatch_tree(say) if release == "bookworm" else None
     names = " ".join(tree.name for tree in systems)
     key = hashlib.sha256(f"{RECIPE} {userland.name} {names} {lender.name if lender else ''}".encode())
-    furniture = (MACHINE_FILES, SHARED_MACHINE_FILES) if shared else (MACHINE_FILES,)
+    furniture = (MACHINE_FILES, *MORE_FILES.get(kind, ()))
     files = [path for folder in furniture for path in sorted(folder.rglob("*")) if path.is_file()] + [ROOTFS_FILES / name for name in SHARED_FILES]
     for path in [*files, Path(kernel.__file__), Path(grub.__file__), Path(__file__)]:
         key.update(str(path.name).encode() + b"\0" + path.read_bytes())
@@ -106,7 +113,7 @@ def ensure_image(release: str, say=print, shared: bool = False, with_grub: bool 
             unfinished = folder.with_name(folder.name + ".unfinished")
             remove_tree(unfinished)
             unfinished.mkdir()
-            _make(userland, systems, lender, unfinished, shared)
+            _make(userland, systems, lender, unfinished, kind)
             unfinished.rename(folder)
             for older in folder.parent.glob(f"{name}-*"):
                 if older != folder and not _in_use(older):
@@ -114,13 +121,15 @@ def ensure_image(release: str, say=print, shared: bool = False, with_grub: bool 
     return Image(folder)
 
 
-def _make(userland: Path, systems: list, lender, target: Path, shared: bool) -> None:
+def _make(userland: Path, systems: list, lender, target: Path, kind: str) -> None:
     release = kernel_release(systems[0])
+    if len(systems) > 1 and kernel_release(systems[1]) == release:
+        raise LabError(f"these machines need two kernels, but Debian offers only {release}")
     if len(systems) == 1:
         kernel.write_vmlinux(systems[0], release, target / "vmlinux")
         kernel.write_initramfs(systems[0], release, target / "initramfs")
     with _overlay(userland, target / "work") as root:
-        for source, names in ((MACHINE_FILES, _files(MACHINE_FILES)), (SHARED_MACHINE_FILES, _files(SHARED_MACHINE_FILES) if shared else ()),
+        for source, names in (*((folder, _files(folder)) for folder in (MACHINE_FILES, *MORE_FILES.get(kind, ()))),
                               (ROOTFS_FILES, SHARED_FILES), (lender, KPATCH_FILES if lender else ())):
             for name in names:
                 path = root / name
@@ -128,15 +137,16 @@ def _make(userland: Path, systems: list, lender, target: Path, shared: bool) -> 
                 # The copy belongs to root, even if another user owns the checkout.
                 shutil.copy(source / name, path)
                 os.chmod(path, 0o755 if path.read_bytes()[:2] == b"#!" else 0o644)
-        for system in systems:
-            _install_modules(system, root, SHARED_MODULES if shared else ())
-        if len(systems) > 1:
+        if kind == "rpm":
+            # As on RHEL, dpkg knows no package. The modules and the newer kernel come as RPMs.
+            (root / "var/lib/dpkg/status").write_text("")
+            _install_for_grub(systems[1:], root, target)
+        else:
             for system in systems:
-                installed = kernel_release(system)
-                shutil.copy(system / f"boot/vmlinuz-{installed}", root / "boot")
-                kernel.write_initramfs(system, installed, root / f"boot/initrd.img-{installed}")
-            grub.install(root, kernel_release(systems[1]), target / "grub")
-        _units(root / "etc/systemd/system", shared)
+                _install_modules(system, root, SHARED_MODULES if kind == "shared" else ())
+        if kind == "grub":
+            _install_for_grub(systems, root, target)
+        _units(root / "etc/systemd/system", kind)
         for folder in ("lab", "etc/kernlab"):
             (root / folder).mkdir(parents=True, exist_ok=True)
         # With a journal, so that a machine still has its CIB after a panic.
@@ -144,6 +154,15 @@ def _make(userland: Path, systems: list, lender, target: Path, shared: bool) -> 
     owner = (userland / "var/lib/pacemaker/cib").stat()
     (target / "image.json").write_text(json.dumps({
         "kernel": release, "older_kernel": kernel_release(systems[-1]), "cib_owner": [owner.st_uid, owner.st_gid]}))
+
+
+def _install_for_grub(systems: list, root: Path, target: Path) -> None:
+    """Installs these kernels in /boot, and GRUB, which starts the last one."""
+    for system in systems:
+        release = kernel_release(system)
+        shutil.copy(system / f"boot/vmlinuz-{release}", root / "boot")
+        kernel.write_initramfs(system, release, root / f"boot/initrd.img-{release}")
+    grub.install(root, kernel_release(systems[-1]), target / "grub")
 
 
 def _install_modules(system: Path, root: Path, more: tuple) -> None:
@@ -163,9 +182,9 @@ def _files(folder: Path) -> list:
     return [str(path.relative_to(folder)) for path in sorted(folder.rglob("*")) if path.is_file()]
 
 
-def _units(units: Path, shared: bool) -> None:
+def _units(units: Path, kind: str) -> None:
     for unit in MASKED:
-        if unit not in NOT_MASKED:
+        if unit not in NOT_MASKED + (RPM_NOT_MASKED if kind == "rpm" else ()):
             (units / unit).unlink(missing_ok=True)
             (units / unit).symlink_to("/dev/null")
     # The package of sbd enables it together with corosync. Its watchdog of five seconds is too short for an emulated
@@ -175,7 +194,7 @@ def _units(units: Path, shared: bool) -> None:
         link.unlink()
     for link in [link for unit in SHARED_NOT_ENABLED for link in units.glob(f"*.wants/{unit}")]:
         link.unlink()
-    for target, wanted in [*ENABLED.items(), *(SHARED_ENABLED.items() if shared else ())]:
+    for target, wanted in [*ENABLED.items(), *(SHARED_ENABLED.items() if kind == "shared" else ())]:
         wants = units / f"{target}.wants"
         wants.mkdir(exist_ok=True)
         for unit in wanted:

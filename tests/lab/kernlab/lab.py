@@ -61,11 +61,12 @@ class KernLab(Driven):
     # Start and stop.
 
     def up(self, nodes: int = 1, release: str = "trixie", product: Optional[Union[str, Path]] = None, resources: bool = True,
-           memory: int = 640, timeout: float = 600, shared: bool = False, grub: bool = False) -> None:
+           memory: int = 640, timeout: float = 600, shared: bool = False, grub: bool = False, rpms: bool = False) -> None:
         """Boots new machines and waits until they are a cluster. First removes earlier ones of the same name.
 
         shared: with two empty disks that all machines share, and the services that lock them. Snapshots do not include
-        these disks. grub: with an older kernel, too, which GRUB starts first."""
+        these disks. grub: with an older kernel, too, which GRUB starts first. rpms: with GRUB and only that older
+        kernel, and with all that a kernel in an RPM needs."""
         if not 1 <= nodes <= 5:
             raise LabError(f"{nodes} machines: there must be 1 to 5")
         if os.geteuid() != 0:
@@ -76,7 +77,8 @@ class KernLab(Driven):
         if product is not None:
             installed.check_tree(Path(product))
         started = time.monotonic()
-        image, modules = ensure_image(release, self._say, shared, grub), ensure_modules(release, self._say)
+        kind = next((name for name, chosen in (("shared", shared), ("grub", grub), ("rpm", rpms)) if chosen), "machine")
+        image, modules = ensure_image(release, self._say, kind), ensure_modules(release, self._say)
         with self._locked():
             self._remove()
             self._places.root.mkdir(parents=True)

@@ -8,6 +8,7 @@ from nodelab.places import SOURCE, LabPlaces, state_folder
 
 MACHINE_FILES = SOURCE / "machine-files"
 SHARED_MACHINE_FILES = SOURCE / "shared-machine-files"
+RPM_MACHINE_FILES = SOURCE / "rpm-machine-files"
 
 
 class KernLabPlaces(LabPlaces):
