@@ -2,14 +2,17 @@
 
 import json
 import os
+import re
 
 import pytest
 
 from conftest import PARAMETERS, brought_up
 from rollout import Observer, Rollout
-from updates import SignedRepository, Updates, release_of
+from updates import DOWNLOADS, SignedRepository, Updates, release_of
 
 PATCHED, NEWEST = "362.13.1", "362.18.1"
+# The new version of one package needs the kernel that is not chosen.
+NEEDS = f"kernel-uname-r = {release_of(NEWEST)}"
 LIBEXEC = "/usr/libexec/pcmk-kpatch"
 # As an upgrade of our own package: new files, while the worker runs.
 REPLACE_US = f"cp {LIBEXEC}/pcmk-kpatch {LIBEXEC}/new; mv {LIBEXEC}/new {LIBEXEC}/pcmk-kpatch; systemctl daemon-reexec; systemctl restart pcmk-kpatch-run"
@@ -20,7 +23,7 @@ def updates():
     repository = SignedRepository()
     with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="up") as lab:
         updates = Updates(Rollout(lab), repository)
-        updates.prepare(*(repository.program(name, 1) for name in ("app", "lib", "pacemaker", "pcmk-kpatch")))
+        updates.prepare(*(repository.program(name, 1) for name in ("app", "lib", "driver", "pacemaker", "pcmk-kpatch")))
         updates.rollout.define(**PARAMETERS)
         yield updates
     repository.remove()
@@ -30,12 +33,21 @@ def configuration(lab) -> str:
     return lab.on(1, ["cibadmin", "--query", "--scope", "configuration"]).stdout
 
 
+def fetched_before_the_drain(lab, index: int, since: str) -> list:
+    """The packages that the node has asked its web server for. It must not ask for any after that."""
+    journal = lab.on(index, ["journalctl", "-o", "cat", "--since", since, "-u", "lab-web", "-u", "pcmk-kpatch-run"]).stdout
+    before, after = journal.split(f"node{index}: standby", 1)
+    request = re.compile(r"GET /updates/(\S+\.rpm) ")
+    assert request.findall(after) == []
+    return sorted(request.findall(before))
+
+
 def test_it_shows_what_it_would_do_and_changes_nothing_without_your_answer(updates):
     repository = updates.repository
     updates.rollout.module, patch = repository.patch(PATCHED)
     repository.add(*repository.kernel(PATCHED), *repository.kernel(NEWEST), patch, repository.program("app", 2, more="Requires: extra"),
                    repository.program("extra", 1), repository.program("pacemaker", 2, in_post="systemctl restart pacemaker"),
-                   repository.program("pcmk-kpatch", 2, in_post=REPLACE_US))
+                   repository.program("pcmk-kpatch", 2, in_post=REPLACE_US), repository.program("driver", 2, more=f"Requires: {NEEDS}"))
     updates.publish()
     before = configuration(updates.lab)
 
@@ -44,7 +56,8 @@ def test_it_shows_what_it_would_do_and_changes_nothing_without_your_answer(updat
     shown = " ".join(result.stdout.split())
     assert result.exit_code == 1 and "--yes" in result.stderr
     assert "app 1-1 -> 2-1" in shown and "extra 1-1 (new)" in shown and "of db" in shown
-    assert f"Kernel {release_of(PATCHED)}" in shown and f"{release_of(NEWEST)} has none" in shown
+    assert f"Kernel {release_of(PATCHED)}" in shown and f"Skipped kernel-core 5.14.0-{NEWEST}.el9_3: " in shown
+    assert "Skipped driver 2-1: " in shown and NEEDS in shown
     assert configuration(updates.lab) == before
 
 
@@ -74,6 +87,10 @@ def test_each_node_gets_its_packages_its_kernel_and_its_patch_in_one_drain(updat
     assert [node["new_kernel"] for node in plan["nodes"]] == [release_of(PATCHED)] * 3
     # What was downloaded is installed, whatever becomes of the repository.
     updates.offer(app=3)
+    downloads = updates.downloads(2)
+    lab.on(2, f"rm -r {DOWNLOADS}")
+    lab.on(3, f"rm {DOWNLOADS}/app-2-1.x86_64.rpm")
+    deleted = lab.on(1, "date +@%s.%6N").stdout.strip()
 
     with Observer(rollout) as observer:
         lab.on(1, ["pcmk-kpatch", "hold", "--clear", "--all"])
@@ -81,15 +98,20 @@ def test_each_node_gets_its_packages_its_kernel_and_its_patch_in_one_drain(updat
 
     assert observer.holders == ["node1", "node2", "node3"] and observer.violations == [] and lab.fences() == []
     assert updates.versions("app") == ["2"] * 3 and updates.kernels() == [release_of(PATCHED)] * 3
+    assert updates.versions("kernel-modules-extra") == ["5.14.0 5.14.0"] * 3
     assert all(map(rollout.patched, rollout.nodes)) and rollout.active() == active
     assert [ticket.get("status") for ticket in lab.crm_mon().iter("ticket")] == ["granted"]
     for index in rollout.nodes:
         installed = lab.on(index, ["cat", "/var/lib/programs-installed"]).stdout
-        assert "kernel-modules-extra-5.14.0 outside" in installed and "inside" not in installed
+        assert "kernel-core-5.14.0 outside" in installed and "inside" not in installed
         assert not lab.on(index, "test -e /var/lib/scriptlets-ran -o -e /var/cache/pcmk-kpatch-update", check=False).ok
     (reported,) = json.loads(lab.on(2, ["pcmk-kpatch", "report", "--json"]).stdout)["rollouts"]
     assert [run["verdict"] for run in reported["runs"]] == ["patched"] * 3
     assert {"name": "app", "architecture": "x86_64", "from": "1-1", "to": "2-1"} in reported["runs"][1]["packages"]
+    (skipped,) = [package for package in reported["runs"][1]["skipped"] if not package["name"].startswith("kernel")]
+    assert (skipped["name"], skipped["version"]) == ("driver", "2-1") and NEEDS in skipped["reason"]
+    assert updates.versions("driver") == ["1"] * 3
+    assert [fetched_before_the_drain(lab, index, deleted) for index in rollout.nodes] == [[], downloads, ["app-2-1.x86_64.rpm"]]
 
 
 def test_a_failed_scriptlet_parks_its_node_and_no_other_node_is_updated(updates):

@@ -4,9 +4,10 @@ import os
 
 import pytest
 
+from advisories import advisory
 from conftest import PARAMETERS, brought_up
 from rollout import Rollout
-from updates import SignedRepository, Updates
+from updates import DOWNLOADS, SignedRepository, Updates
 
 
 @pytest.fixture(scope="module")
@@ -26,7 +27,7 @@ def test_a_package_without_a_signature_is_found_before_any_drain(updates):
 
     result = updates.request("--yes")
 
-    assert result.exit_code == 2 and "lib-2-1" in result.stdout and "GPG check FAILED" in " ".join(result.stdout.split())
+    assert result.exit_code == 2 and "lib-2-1" in result.stdout and "is not signed" in " ".join(result.stdout.split())
     assert updates.versions("lib") == ["1", "1"] and not updates.is_requested()
     updates.repository.take_back("lib-2-*")
 
@@ -52,18 +53,30 @@ def test_after_a_power_cut_in_the_transaction_the_node_stays_out_until_you_repai
     assert not lab.on(1, "pgrep -x 'corosync|pacemakerd'", check=False).ok
     assert rollout.token().startswith("held node=node1") and updates.versions("app") == ["1 2", "1"]
 
+    # The repair fetches what it lacks.
+    lab.on(1, f"rm -r {DOWNLOADS}")
     updates.repair(1)
     updates.wait_done()
     assert updates.versions("app") == updates.versions("lib") == ["2", "2"]
     assert lab.on(1, "dnf check && rpm --verify app lib").ok and lab.fences() == [] and rollout.active() == active
 
 
-def test_without_an_advisory_security_has_nothing_to_do(updates):
+def test_without_any_advisory_it_is_unknown_whether_there_are_security_updates(updates):
     updates.offer(app=3)
+
+    result = updates.request("--security", "--yes")
+
+    assert result.exit_code == 2 and "(update.unknown)" in result.stdout + result.stderr and not updates.is_requested()
+
+
+def test_security_has_nothing_to_do_if_all_fixes_are_installed(updates):
+    updates.repository.advisories.append(advisory("RHSA-1", "Important", ["CVE-2024-1001"], updates.repository.folder.glob("app-2-*")))
+    updates.offer()
     boots = updates.boots()
 
-    assert updates.request("--security", "--yes").ok
+    result = updates.request("--security", "--yes")
 
+    assert result.ok and "drained" not in result.stdout
     updates.wait_done()
     assert updates.boots() == boots and updates.versions("app") == ["2", "2"]
 
