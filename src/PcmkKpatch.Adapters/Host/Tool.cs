@@ -88,12 +88,10 @@ internal static class Tool
         string name, IReadOnlyList<string> arguments, TimeSpan? deadline = null,
         IReadOnlyDictionary<string, string>? environment = null, Func<bool>? mustEnd = null)
     {
-        var path = Find(name) ?? throw new ToolFailedException(name, null, "not installed on this node");
         var limit = deadline ?? s_usualDeadline;
         using var clock = new CancellationTokenSource(limit);
         MemoryStream output = new(), errors = new();
-        var command = CliWrap.Cli.Wrap(path).WithArguments(arguments).WithValidation(CommandResultValidation.None)
-            .WithEnvironmentVariables(ChangesToOurs(environment)).WithWorkingDirectory("/")
+        var command = Describe(name, arguments, environment)
             .WithStandardOutputPipe(Bounded(output, clock)).WithStandardErrorPipe(Bounded(errors, clock));
         ToolAnswer SoFar() => new(0, ReadEnd(output), ReadEnd(errors));
         ToolFailedException Failure(int? exitCode, string why, bool tooSlow = false) =>
@@ -134,6 +132,13 @@ internal static class Tool
         }
     }
 
+    /// <summary>How every tool is started. Only for this class and <see cref="ToolDialog"/>.</summary>
+    public static Command Describe(
+        string name, IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string>? environment = null) =>
+        CliWrap.Cli.Wrap(Find(name) ?? throw new ToolFailedException(name, null, "not installed on this node"))
+            .WithArguments(arguments).WithValidation(CommandResultValidation.None)
+            .WithEnvironmentVariables(ChangesToOurs(environment)).WithWorkingDirectory("/");
+
     // Kills the tool if it must end, but does not wait for that, because it may hang inside the kernel.
     private static bool IsEndedEarly(Task running, Func<bool> mustEnd, CancellationTokenSource clock)
     {
@@ -164,7 +169,7 @@ internal static class Tool
         return variables;
     }
 
-    private static string NoAnswer(TimeSpan limit) => $"no answer in {limit.TotalSeconds:0.#} s";
+    public static string NoAnswer(TimeSpan limit) => $"no answer in {limit.TotalSeconds:0.#} s";
 
     // For error messages, which have one line. Only formats for a tool's output have several.
     private static string CommandLine(string name, IReadOnlyList<string> arguments) => string.Join(

@@ -13,13 +13,16 @@ namespace PcmkKpatch.Livepatch;
 /// <param name="uptime">The time since boot.</param>
 internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
 {
+    private const string VersionLocked = "\"dnf versionlock\" does not allow it";
+
     // The worker asks dnf again after the first two, the agent starts a worker for that after the last two.
     private static readonly TimeSpan s_answerLasts = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_failureLasts = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_agentsAnswerLasts = TimeSpan.FromHours(1);
     private static readonly TimeSpan s_agentsFailureLasts = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_longestFailure = TimeSpan.FromDays(7);
-    private static readonly string s_newFolder = Path.Combine(Paths.Packages, "new");
+    private static readonly TimeSpan s_queryDeadline = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan s_downloadDeadline = TimeSpan.FromMinutes(10);
 
     /// <summary>The patch in the wanted package, or the newest. Asks dnf if its last answer is too old.</summary>
     public PatchChoice Find(string release, string? wanted = null)
@@ -69,22 +72,23 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         try
         {
             var id = PackageId.Parse(package);
-            if (Dnf.IsInstalled(id))
+            if (Rpm.IsInstalled(id.Package))
                 return null;
             var file = FileOf(id);
             // The file may have been deleted since it was downloaded.
-            if (!File.Exists(file) && Download(id) is { } refusal)
+            if (!File.Exists(file) && Ask(DnfView.WithoutExclusions, dnf => Download(dnf, id)) is { } refusal)
                 return refusal.Why;
-            if (Dnf.TryFromFile(file, out var why) is not { } transaction)
+            var transaction = Ask(DnfView.Files, dnf => dnf.Resolve(new ResolveQuestion { Files = [file] }));
+            if (transaction.Problem is { } why)
                 return why;
-            if (!transaction.IsAlone(id.Name))
-                return $"it would no longer be installed alone: {transaction.Others(id.Name)}";
+            if (transaction.DescribeOthers(id.Name) is { } others)
+                return $"it would no longer be installed alone: {others}";
             // Until here, dnf and rpm have only read, but they are not killed either. On RHEL 8, that can damage the
             // database of packages: https://github.com/NethServer/dev/issues/5440.
             if (mustEnd is not null && FactReader.IsTrue(mustEnd))
                 return "this node must return to service first";
-            Dnf.Install(file);
-            return Dnf.IsInstalled(id) ? null : "dnf says that it is installed, but rpm says that it is not";
+            Dnf.InstallPatch(file);
+            return Rpm.IsInstalled(id.Package) ? null : "dnf says that it is installed, but rpm says that it is not";
         }
         catch (Exception e)
             when (e is ToolFailedException or IOException or UnauthorizedAccessException or FormatException)
@@ -114,7 +118,8 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
     {
         try
         {
-            return ReadOffer(release, wanted, before) with { Answered = uptime() };
+            var answer = Ask(DnfView.WithoutExclusions, dnf => ReadOffer(dnf, release, wanted, before));
+            return answer with { Answered = uptime() };
         }
         catch (Exception e) when (Failures.IsOfToolOrFile(e) || e is FormatException)
         {
@@ -125,77 +130,79 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         }
     }
 
-    private static PackageAnswer ReadOffer(string release, string? wanted, PackageAnswer? before)
+    private static T Ask<T>(DnfView view, Func<DnfSession, T> ask)
+    {
+        using var dnf = new DnfSession(view, s_queryDeadline, waitsForLocks: false);
+        return ask(dnf);
+    }
+
+    private static PackageAnswer ReadOffer(DnfSession dnf, string release, string? wanted, PackageAnswer? before)
     {
         var answer = new PackageAnswer(release);
-        // This also refreshes the metadata.
-        var offers = Dnf.Offers(release);
+        var kernels = dnf.ListKernels(release);
+        var all = kernels.FindPatches(release).ToList();
+        List<PackageId> offers =
+        [
+            .. all.Where(one => !one.IsInstalled).GroupBy(one => one.Id.Name)
+                .Select(versions => PackageId.Of(versions.MaxBy(one => one.Id.Version, RpmVersion.Order)!.Id)),
+        ];
+        if (offers.Count == 0 && kernels.Unavailable.Count > 0)
+        {
+            var silent = string.Join(", ", kernels.Unavailable);
+            throw new ToolFailedException("dnf", null, $"nothing found, but not every repository answers: {silent}");
+        }
+
         if (wanted is not null)
             offers = [PackageId.Parse(wanted)];
-        if (offers.Count == 0)
-            return answer;
         if (offers.Count > 1)
             return answer with { Issue = Catalogue.PatchAmbiguousPackage.With(release, offers) };
-
-        var package = offers[0];
-        if (package.IsEmpty)
+        if (offers is not [{ IsEmpty: false } package])
             return answer;
-        if (Dnf.IsInstalled(package))
+        var installed = all.Find(one => one.IsInstalled && one.Id.Name == package.Name)?.Id;
+        if (installed == package.Package)
         {
             ClearDownloads();
             return answer with { Installed = package.ToString() };
         }
 
-        return Prepare(answer, package, before?.Module);
+        if (installed is not null && RpmVersion.Order.Compare(installed.Version, package.Package.Version) > 0)
+            return answer;
+        if (!all.Exists(one => one.Id == package.Package && !one.IsAllowed))
+            return Prepare(dnf, answer, package, before?.Module);
+        // If you have locked the installed version, you want that patch. But the empty package has none.
+        var isWanted = installed is not null && PatchFolders.Newest(release) is not PatchChoice.None
+            && !all.Exists(one => one.IsAllowed && RpmVersion.Order.Compare(one.Id.Version, installed.Version) > 0);
+        return isWanted ? answer : answer with { Issue = Catalogue.PatchTransaction.With(package, VersionLocked) };
     }
 
-    // Checks that the package can be installed alone, downloads it and reads its module. A package that was downloaded
-    // before is checked again, because you may have locked its version since.
-    private static PackageAnswer Prepare(PackageAnswer answer, PackageId package, PatchModule? known)
+    // Checks that the package can be installed alone, downloads it and reads its module.
+    private static PackageAnswer Prepare(DnfSession dnf, PackageAnswer answer, PackageId package, PatchModule? known)
     {
-        // In image mode, dnf only fails when it really installs something, and the node would be drained by then.
-        if (!Posix.IsWritable("/usr"))
-            return answer with { Issue = Catalogue.PatchTransaction.With(package, "/usr is read-only (image mode)") };
-        if (Dnf.TryFromRepository(package, out var why) is not { } transaction)
-        {
-            // If you have locked the installed version, you want that patch. But the empty package has none.
-            var isWanted = why == Dnf.VersionLocked && PatchFolders.Newest(answer.Kernel) is not PatchChoice.None
-                && Dnf.HasNewestAllowed(package.Name);
-            return isWanted ? answer : answer with { Issue = Catalogue.PatchTransaction.With(package, why) };
-        }
-
-        if (transaction.Changes.Count == 0 || transaction.IsDowngrade(package.Name))
-            return answer;
-        if (!transaction.IsAlone(package.Name))
-        {
-            var others = transaction.Others(package.Name);
+        // The node would be drained when dnf notices it.
+        if (Dnf.FindWhyReadOnly() is { } readOnly)
+            return answer with { Issue = Catalogue.PatchTransaction.With(package, readOnly) };
+        var transaction = dnf.Resolve(new ResolveQuestion { Install = [package.Package] });
+        if (transaction.Problem is { } why)
+            return answer with { Issue = Catalogue.PatchTransaction.With(package, why) };
+        if (transaction.DescribeOthers(package.Name) is { } others)
             return answer with { Issue = Catalogue.PatchNotAlone.With(package, others) };
-        }
-
         if (known?.Package == package.ToString() && File.Exists(FileOf(package)))
             return answer with { Module = known };
-        return Download(package) is { } refusal ? answer with { Issue = refusal } : ReadModule(answer, package);
+        return Download(dnf, package) is { } refusal ? answer with { Issue = refusal } : ReadModule(answer, package);
     }
 
-    // Downloads into a folder of its own, and then moves the whole file to its place. An older package is deleted only
-    // then, because a run may need it if the download fails.
-    private static Issue? Download(PackageId package)
+    // An older package is deleted only afterwards, because a run may need it if the download fails.
+    private static Issue? Download(DnfSession dnf, PackageId package)
     {
         RootOnly.CreateFolder(Paths.Packages);
-        if (Directory.Exists(s_newFolder))
-            Directory.Delete(s_newFolder, recursive: true);
-        Directory.CreateDirectory(s_newFolder);
-        if (Dnf.Download(package, s_newFolder) is { } distrust)
+        var places = new Dictionary<InstalledPackage, string> { [package.Package] = FileOf(package) };
+        if (dnf.Download(places, s_downloadDeadline) is { } distrust)
         {
             ClearDownloads();
             return Catalogue.PatchSignature.With(package, distrust);
         }
 
-        if (Directory.GetFiles(s_newFolder, "*.rpm") is not [var file])
-            return Catalogue.PatchNotAlone.With(package, "dnf downloaded several packages");
-        var older = Directory.GetFiles(Paths.Packages, "*.rpm");
-        File.Move(file, FileOf(package), overwrite: true);
-        foreach (var path in older.Where(path => path != FileOf(package)))
+        foreach (var path in Directory.GetFiles(Paths.Packages, "*.rpm").Where(path => path != FileOf(package)))
             File.Delete(path);
         return null;
     }
@@ -215,8 +222,8 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         if (Path.GetDirectoryName(path) != folder)
             return Unusable($"holds {path}, which is not in {folder}");
 
-        using var module = new MemoryStream(PackageFile.Extract(file, path, Path.Combine(s_newFolder, "archive")));
-        Directory.Delete(s_newFolder, recursive: true);
+        using var scratch = new ScratchFolder();
+        using var module = new MemoryStream(PackageFile.Extract(file, path, scratch.At("archive")));
         return ModuleReader.Read(module, path) switch
         {
             PatchChoice.Found found => answer with { Module = found.Module with { Package = package.ToString() } },
@@ -297,61 +304,4 @@ internal sealed record PackageAnswer(string Kernel)
 
     public void Write(string path) =>
         Files.WriteDurably(path, JsonSerializer.SerializeToUtf8Bytes(this, Records.Default.PackageAnswer));
-}
-
-/// <summary>
-/// Reads a package file without installing it. RHEL 8 to 10 have rpm, rpm2cpio and cpio on every node.
-/// </summary>
-internal static class PackageFile
-{
-    /// <summary>The kernel modules in it, also compressed ones.</summary>
-    public static IReadOnlyList<string> Modules(string file)
-    {
-        var paths = Tool.Run("rpm", ["-q", "-p", "-l", file])
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        return [.. paths.Where(path => path[0] == '/' && PatchFolders.IsModule(path))];
-    }
-
-    /// <summary>Extracts one of its files.</summary>
-    /// <param name="archive">A new file for cpio to read, because our tools have no standard input.</param>
-    public static byte[] Extract(string file, string path, string archive)
-    {
-        File.WriteAllBytes(archive, Read("rpm2cpio", file));
-        return Read("cpio", "--quiet", "--extract", "--to-stdout", $"--file={archive}", $".{path}");
-    }
-
-    private static byte[] Read(string tool, params string[] arguments)
-    {
-        var answer = Tool.TryRun(tool, arguments);
-        return answer.ExitCode == 0 ? answer.Bytes.ToArray() : throw Tool.Failed(tool, arguments, answer);
-    }
-}
-
-/// <summary>The security flaws that a patch fixes, from the changelog of its package.</summary>
-internal static class PatchChangelog
-{
-    private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(10);
-
-    /// <summary>
-    /// Reads them from rpm. Returns null if there is no rpm, or if the package is not installed and no package owns the
-    /// file.
-    /// </summary>
-    /// <param name="patch">The patch.</param>
-    /// <param name="file">The file of its module; null if it is unknown.</param>
-    public static FixedCves? ReadCves(RolledPatch patch, string? file)
-    {
-        if (Tool.Find("rpm") is null)
-            return null;
-        string? changelog = null;
-        // The name may come from the CIB, which can contain anything.
-        if (patch.Package is { } package && PackageId.IsName(package))
-            changelog = Query(package);
-        if (changelog is null && file is ['/', ..])
-            changelog = Query("-f", file);
-        return changelog is null ? null : FixedCves.Of(changelog, patch.Name, patch.From);
-    }
-
-    // Returns null if rpm fails. The report is useful without it.
-    private static string? Query(params string[] package) =>
-        FactReader.Try(() => Tool.Run("rpm", ["-q", "--changelog", .. package], s_deadline)).OrNull();
 }

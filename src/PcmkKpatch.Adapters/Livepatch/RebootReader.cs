@@ -1,16 +1,44 @@
 namespace PcmkKpatch.Livepatch;
 
-/// <summary>Reads what the answer about a reboot of this node follows from.</summary>
+/// <summary>Reads what the answer about a reboot of this node, and the kernel of an update, follow from.</summary>
 internal static class RebootReader
 {
     private const string NotRead = "it was not read";
+    private const string NoMetadata = "it has no metadata of a repository, as after dnf clean";
 
-    /// <summary>dnf's metadata. Null without dnf. Debian can have dnf, but not for its kernels.</summary>
-    public static KernelOffers? ReadOffers(string release) =>
-        Tool.Find("dnf") is not null && PackageList.IsFromRpm(release) ? DnfCache.ReadOffers(release) : null;
+    // A self-check has five minutes, and must also publish its results if dnf hangs.
+    private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(45);
+
+    /// <summary>
+    /// Starts to load the metadata that dnf has. Null without dnf. Debian can have dnf, but not for its kernels.
+    /// </summary>
+    public static DnfSession? OpenCache(string release) =>
+        Tool.Find("dnf") is not null && PackageList.IsFromRpm(release) ? new(DnfView.Cached, s_deadline) : null;
+
+    /// <summary>Reads that metadata, and ends the session.</summary>
+    public static DnfKernels? ReadCache(DnfSession? session, string release)
+    {
+        using (session)
+        {
+            try
+            {
+                var kernels = session?.ListKernels(release);
+                return kernels is { Unavailable.Count: > 0, Offers: { Kernels: [] } or { Patches: [] } }
+                    ? throw new ToolFailedException("dnf", null, NoMetadata)
+                    : kernels;
+            }
+            catch (ToolFailedException e) when (e.Reason.Contains("but no cache", StringComparison.Ordinal))
+            {
+                throw new ToolFailedException("dnf", null, NoMetadata);
+            }
+        }
+    }
+
+    /// <summary>True if that has failed for that reason only because dnf has no metadata.</summary>
+    public static bool IsCacheEmpty(string? reason) => reason?.EndsWith(NoMetadata, StringComparison.Ordinal) == true;
 
     /// <param name="running">The running kernel.</param>
-    /// <param name="offers">What <see cref="ReadOffers"/> returned.</param>
+    /// <param name="offers">dnf's metadata.</param>
     /// <param name="isPatchDue">A newer live patch must be loaded.</param>
     public static RebootView Read(KernelView running, Fact<KernelOffers?> offers, bool isPatchDue)
     {
@@ -18,16 +46,7 @@ internal static class RebootReader
             isNeeded ? FactReader.Try(read) : Fact.Unknown<T>(NotRead);
         var release = running.Release;
         var newer = FactReader.Try(() => KernelUpdateChecks.FindNewer(release, InstalledKernels.Read()));
-        var advisories = ReadIf(offers.OrNull()?.Date is not null, () =>
-        {
-            var metadata = offers.OrNull()!;
-            var (all, made) = DnfCache.ReadAdvisories(release, metadata.Repository);
-            // A frozen copy of a repository stays old, however often dnf asks it.
-            if (made < metadata.Date)
-                offers = Fact.Known<KernelOffers?>(metadata with { Date = made });
-            return all;
-        });
-        var named = (advisories.OrNull() ?? []).Select(advisory => advisory.Kernel).ToList();
+        var named = (offers.OrNull()?.Advisories ?? []).Select(advisory => advisory.Kernel).ToList();
         var installed = newer.OrNull();
         var hasFixes = installed is not null || KernelUpdateChecks.FindNewer(release, named) is not null;
         var isCurrent = offers.OrNull()?.IsCurrent(DateOnly.FromDateTime(DateTime.UtcNow)) == true;
@@ -37,10 +56,9 @@ internal static class RebootReader
             Running = running,
             Newer = newer,
             Offers = offers,
-            Advisories = advisories,
             OfRunning = ReadIf(hasFixes, () => Changelogs.ReadKernel(release)),
             OfNewer = ReadIf(needsChangelog, () => Changelogs.ReadKernel(installed!)),
-            OfPatches = ReadIf(hasFixes, () => Changelogs.ReadPatches(running)),
+            OfPatches = FactReader.Try(() => Changelogs.ReadPatches(running)),
             IsPatchDue = isPatchDue,
             EndOfLife = SupportFile.ReadEndOfLife(),
             Severities = SupportFile.ReadSeverities(),

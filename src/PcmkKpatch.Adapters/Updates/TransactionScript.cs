@@ -3,20 +3,21 @@ using System.Globalization;
 namespace PcmkKpatch.Updates;
 
 /// <summary>
-/// The shell script that installs the downloaded packages, or calls your hook. It needs nothing of pcmk-kpatch, which
-/// may be updated, and it prints straight to the disk, so nothing is lost if the node loses its power.
+/// The shell script that installs the downloaded packages, or calls your hook. From its first change on, it needs
+/// nothing of pcmk-kpatch, which may be updated. It prints straight to the disk, so a power cut loses nothing.
 /// </summary>
 internal static class TransactionScript
 {
     private const int MostErrors = 3;
+    private const string EraseWhatIsLeft = "for p; do ! rpm --query --quiet $p || rpm -e --nodeps $p || exit; done";
 
     /// <summary>The scriptlets of a live patch would have it loaded at the next boot, without a probation.</summary>
-    public static IEnumerable<string[]> ToInstall(IReadOnlyList<string> files)
+    public static IEnumerable<string[]> ToInstall(PreparedUpdate prepared)
     {
-        var isPatch = Rpm.ReadFiles(files).ToLookup(file => Rpm.IsLivePatch(file.Package.Name), file => file.Path);
+        var isPatch = prepared.ListArriving().ToLookup(package => Rpm.IsLivePatch(package.Name), DownloadFolder.PathOf);
+        string[] install = ["dnf", .. Dnf.FromFiles, "--setopt=exit_on_lock=False"];
         return Commands(
-            (["dnf", .. DnfUpdate.FromFiles], isPatch[false]),
-            (["dnf", .. DnfUpdate.FromFiles, "--setopt=tsflags=noscripts"], isPatch[true]));
+            (install, isPatch[false]), ([.. install, Dnf.WithoutScriptlets], isPatch[true]), ToMark(prepared));
     }
 
     /// <summary>
@@ -24,23 +25,27 @@ internal static class TransactionScript
     /// --duplicates" also removes what needs the old ones. rpm installs each file again, runs its scriptlets, and
     /// removes the old version. The dependencies were tested for all files together.
     /// </summary>
-    public static IEnumerable<string[]> ToRepair(IReadOnlyList<string> files, PreparedUpdate prepared)
+    public static IEnumerable<string[]> ToRepair(PreparedUpdate prepared)
     {
         string[] again = ["--replacepkgs", "--replacefiles", "--nodeps"];
-        var installed = Rpm.ReadInstalled().ToLookup(package => package.Name, StringComparer.Ordinal);
-        // A kernel is installed beside the others.
-        var beside = prepared.Changes.Where(change => change.From is null
-            && installed[change.Name].Any(other => other.Version != change.To))
-            .Select(change => change.Name).ToHashSet();
-        var all = Rpm.ReadFiles(files);
-        IEnumerable<string> Find(bool isPatch, bool isBeside) => all.Where(file =>
-            Rpm.IsLivePatch(file.Package.Name) == isPatch && beside.Contains(file.Package.Name) == isBeside)
-            .Select(file => file.Path);
+        var installed = Rpm.ReadInstalled().ToLookup(package => (package.Name, package.Architecture));
+        // A kernel replaces none of its other versions.
+        bool IsBeside(PackageChange change) => change.From is null
+            && installed[(change.Name, change.Architecture)].Any(other => other.Version != change.To);
+        IEnumerable<string> Find(Func<PackageChange, bool> isMeant) => prepared.Changes
+            .Where(change => change.New is not null && isMeant(change)).Select(one => DownloadFolder.PathOf(one.New!));
+        var leaving = prepared.Changes.Where(change => change.To is null).Select(change => Spell(change.Old!));
         return Commands(
-            (["rpm", "--upgrade", .. again], Find(isPatch: false, isBeside: false)),
-            (["rpm", "--install", .. again], Find(isPatch: false, isBeside: true)),
-            (["rpm", "--upgrade", "--noscripts", .. again], Find(isPatch: true, isBeside: false)));
+            (["rpm", "--upgrade", .. again], Find(change => !Rpm.IsLivePatch(change.Name) && !IsBeside(change))),
+            (["sh", "-c", EraseWhatIsLeft, "sh"], leaving),
+            (["rpm", "--install", .. again], Find(change => !Rpm.IsLivePatch(change.Name) && IsBeside(change))),
+            (["rpm", "--upgrade", "--noscripts", .. again], Find(change => Rpm.IsLivePatch(change.Name))),
+            ToMark(prepared));
     }
+
+    /// <summary>Downloads the files again that are gone or damaged.</summary>
+    public static string[] ToFetch(PreparedUpdate prepared) =>
+        [Path.Combine(AppContext.BaseDirectory, "pcmk-kpatch"), "prepare-update", prepared.Id];
 
     public static IEnumerable<string[]> ToCall(HookCall call) =>
         [["export", .. call.Variables.Select(pair => $"{pair.Key}={pair.Value}")], [call.Program, call.Argument]];
@@ -97,6 +102,13 @@ internal static class TransactionScript
             ? [$"exit code {exitCode}: {PlainText.Clean(last.Trim(), 200)}"]
             : [$"exit code {exitCode}"];
     }
+
+    // dnf takes each file for a package that you have asked for, and would never remove it by itself.
+    private static (string[], IEnumerable<string>) ToMark(PreparedUpdate prepared) =>
+        (["sh", "-c", "dnf \"$@\" || true", "sh", "mark", "remove", .. Dnf.Offline],
+            prepared.Dependencies.Select(Spell));
+
+    private static string Spell(InstalledPackage package) => PackageId.Of(package).ToString();
 
     private static IEnumerable<string[]> Commands(params (string[] Start, IEnumerable<string> Files)[] commands) =>
         commands.Where(one => one.Files.Any()).Select(one => (string[])[.. one.Start, .. one.Files]);

@@ -22,9 +22,14 @@ internal sealed class UpdateFolder(string folder)
         try
         {
             var record = JsonSerializer.Deserialize(json, Records.Default.PreparedUpdate);
-            return record is { Format: PreparedUpdate.KnownFormat, Changes: not null }
-                ? record
-                : throw new JsonException("a newer pcmk-kpatch wrote it: upgrade this node");
+            return record switch
+            {
+                { Format: 1, Changes: not null } =>
+                    record with { Format = PreparedUpdate.KnownFormat, Skipped = [], Dependencies = [], InForce = "" },
+                { Format: PreparedUpdate.KnownFormat, Changes: not null, Skipped: not null, Dependencies: not null } =>
+                    record,
+                _ => throw new JsonException("a newer pcmk-kpatch wrote it: upgrade this node"),
+            };
         }
         catch (JsonException e)
         {

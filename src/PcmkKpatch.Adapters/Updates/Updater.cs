@@ -3,7 +3,7 @@ using System.Text;
 namespace PcmkKpatch.Updates;
 
 /// <summary>The systemd units and the files with which this node downloads and installs an update.</summary>
-internal sealed class Updater : IUpdater
+internal sealed class Updater(IKernel kernel) : IUpdater
 {
     public const string PreparationUnit = "pcmk-kpatch-prepare.service";
     private const string TransactionUnit = "pcmk-kpatch-update.service";
@@ -33,16 +33,23 @@ internal sealed class Updater : IUpdater
 
     public IReadOnlyList<InstalledPackage> ReadInstalled() => Rpm.ReadInstalled();
 
-    public Fact<IReadOnlyList<PackageChange>> Test() =>
-        FactReader.Try(() => new DnfUpdate().Test(ListFiles(Paths.Downloads)));
+    public Fact<IReadOnlyList<PackageChange>> Test(PreparedUpdate prepared) => FactReader.Try(() =>
+    {
+        DownloadFolder.Complete(prepared);
+        return DownloadFolder.Test(prepared.ListArriving());
+    });
 
-    public static IReadOnlyList<string> ListFiles(string folder) =>
-        Directory.Exists(folder) ? [.. Directory.GetFiles(folder, "*.rpm").Order(StringComparer.Ordinal)] : [];
+    public Fact<string?> RateKernel(string release, PreparedUpdate prepared) => FactReader.Try(() =>
+    {
+        using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
+        return new DnfUpdate(dnf, node: "", kernel.Read(), withPatch: true).FindWhyNot(release, prepared);
+    });
 
     public void StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair)
     {
-        var files = ListFiles(Paths.Downloads);
-        Start(attempt, isRepair ? TransactionScript.ToRepair(files, prepared) : TransactionScript.ToInstall(files));
+        var commands = isRepair ? TransactionScript.ToRepair(prepared) : TransactionScript.ToInstall(prepared);
+        var mayLackFiles = isRepair || !prepared.ListArriving().Select(DownloadFolder.PathOf).All(File.Exists);
+        Start(attempt, mayLackFiles ? commands.Prepend(TransactionScript.ToFetch(prepared)) : commands);
     }
 
     public void StartHook(string attempt, HookCall call)

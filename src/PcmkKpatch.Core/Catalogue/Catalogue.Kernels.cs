@@ -6,23 +6,25 @@ public static partial class Catalogue
     private const string UpdateCommand = "pcmk-kpatch update";
     private const string CheckAgain = "pcmk-kpatch self-check";
 
-    private const string FindKernel = "the repositories have no newer kernel with live patches. Enable those of EUS or "
-        + "of a newer minor release; " + SeeKernels;
+    private const string FindKernel = "enable the repositories of EUS or of a newer minor release, or end what keeps "
+        + $"the kernel. Then: {UpdateCommand}; {SeeKernels}";
 
-    /// <summary>The command that installs a kernel together with its live patches.</summary>
-    public static string InstallKernel(string release) =>
-        $"dnf install --disableexcludes=all kernel-{release} 'kpatch-patch = {release}'";
-
-    /// <summary>A sentence to add to a reason.</summary>
-    public static string NameNewestKernel(string release) => $". The newest kernel with live patches is {release}";
-
-    /// <summary>The issue with the kernel that fixes it. Unchanged if there is none.</summary>
-    public static Issue WithKernelToInstall(Issue issue, string? release) => release is null ? issue : issue with
+    /// <summary>A sentence to add to a reason: what an update would do about it.</summary>
+    public static string NameKernelOfUpdate(UpdateKernel chosen, string running) => chosen switch
     {
-        Why = issue.Why + NameNewestKernel(release),
-        Remedy = $"update all nodes; that chooses this kernel. To install only the kernel: {InstallKernel(release)}",
-        Command = UpdateCommand,
+        _ when chosen.Release != running => $". An update changes to {chosen.Release}",
+        { LeftOut: var (newest, why) } => $". An update leaves {newest} out, because {why}",
+        _ => ". The repositories have no newer kernel",
     };
+
+    /// <summary>The issue with what an update would do about it. Unchanged if that is not known.</summary>
+    public static Issue WithKernelOfUpdate(Issue issue, UpdateKernel? chosen, string running)
+    {
+        if (chosen is null)
+            return issue;
+        issue = issue with { Why = issue.Why + NameKernelOfUpdate(chosen, running) };
+        return chosen.Release == running ? issue : issue with { Remedy = "update all nodes", Command = UpdateCommand };
+    }
 
     /// <summary>What to do about the answer whether a reboot can wait. Null if there is nothing to do.</summary>
     public static string? Describe(RebootAdvice advice, string? kernel) => advice switch
@@ -34,9 +36,7 @@ public static partial class Catalogue
         RebootAdvice.RateCves => $"look up the open CVEs, and write their severities into {CveSeverities.File}. Or "
             + "reboot into the newest kernel",
         RebootAdvice.InstallPatch => $"install the patch: {InstallPatch}",
-        RebootAdvice.InstallKernel when kernel is not null =>
-            $"update all nodes: {UpdateCommand}. To install only the kernel: {InstallKernel(kernel)}",
-        RebootAdvice.InstallKernel => $"{FindKernel}. For a kernel without them: {UpdateCommand}",
+        RebootAdvice.InstallKernel => kernel is null ? FindKernel : $"update all nodes: {UpdateCommand}",
         RebootAdvice.Reboot => $"reboot the nodes, one at a time. With reboot=yes, pcmk-kpatch does that; {SeeKernels}",
         _ => null,
     };

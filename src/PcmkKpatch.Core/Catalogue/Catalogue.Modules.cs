@@ -2,13 +2,17 @@ namespace PcmkKpatch.Core;
 
 public static partial class Catalogue
 {
-    // The modules of the next kernel. They only warn, because a newer kernel may have renamed or merged one.
+    private const string InstallModules = "install them for that kernel, for example: dnf install "
+        + "kernel-modules-extra-{kernel}. Modules of other vendors, such as DRBD, need a package of their own";
+
+    public static readonly IssueKind RebootModulesNeeded = new(
+        "reboot.modules-needed", "{node} needs kernel modules that {kernel} does not have: {modules}", InstallModules)
+    { IsSettable = true, ActionRequired = true };
+
+    // These only warn, because another minor release may have renamed or merged a module.
 
     public static readonly IssueKind RebootModulesMissing = new(
-        "reboot.modules-missing",
-        "{node} uses kernel modules that {kernel} does not have: {modules}",
-        "install them for that kernel, for example: dnf install kernel-modules-extra-{kernel}. Modules of other "
-            + "vendors, such as DRBD, need a package of their own")
+        "reboot.modules-missing", "{node} uses kernel modules that {kernel} does not have: {modules}", InstallModules)
     { IsSettable = true, Level = GateLevel.Warn, Severity = Severity.Warning, ActionRequired = true };
 
     public static readonly IssueKind RebootModulesUnknown = new(

@@ -45,8 +45,21 @@ public static partial class Catalogue
         "{other} would install {package} {version}, but {node} would have {own}",
         "give all nodes the same repositories, exclusions and version locks");
 
+    public static readonly IssueKind UpdateUnknown = new(
+        "update.unknown",
+        "it is not known what {node} needs, because {reason}",
+        "see which repositories answer, and which advisories they have: dnf repolist --refresh -v; dnf updateinfo");
+
+    public static readonly IssueKind UpdateConflict = new(
+        "update.conflict",
+        "dnf cannot update {node}: {reason}",
+        "fix that, or exclude that package on all nodes. To try it: dnf upgrade --assumeno");
+
+    public static readonly IssueKind UpdateKernel = new(
+        "update.kernel", "{node} must not change to {kernel}, because {reason}", RequestAgain);
+
     public static readonly IssueKind UpdateLost = new(
-        "update.lost", "the packages that {node} has downloaded are gone", RequestAgain);
+        "update.lost", "the list of the packages that {node} has downloaded is gone", RequestAgain);
 
     public static readonly IssueKind UpdateImpossible = new(
         "update.impossible",
@@ -54,7 +67,7 @@ public static partial class Catalogue
         "fix that. The node tries again by itself");
 
     public static readonly IssueKind UpdateChanged = new(
-        "update.changed", "{packages} changed on {node} after the download, or the download is gone", RequestAgain);
+        "update.changed", "{packages} changed on {node} after the download", RequestAgain);
 
     public static readonly IssueKind UpdateMissing = new(
         "update.missing", "the RPM database lacks {packages}", RepairUpdate);

@@ -34,6 +34,22 @@ internal sealed record CveEvidence
 
     public DateOnly? Date { get; private init; }
 
+    /// <summary>What these advisories say about a kernel, which need not be the running one.</summary>
+    /// <param name="kernel">Its release.</param>
+    /// <param name="advisories">Those of all kernels.</param>
+    /// <param name="changelog">The CVEs that it fixes according to its changelog.</param>
+    public static CveEvidence Of(string kernel, IReadOnlyList<Advisory> advisories, IReadOnlyList<string> changelog)
+    {
+        var byAge = advisories.ToLookup(advisory => KernelRelease.IsNewer(advisory.Kernel, than: kernel));
+        bool IsOfOwnMinor(Advisory advisory) => KernelRelease.IsSameMinor(advisory.Kernel, kernel);
+        // With EUS, an older minor release may get a fix after this kernel was built.
+        var later = byAge[true].Where(IsOfOwnMinor).SelectMany(advisory => advisory.Cves).ToHashSet();
+        // A fix for a minor release appears again in the first advisory of the next one.
+        var closed = byAge[false].SelectMany(advisory =>
+            IsOfOwnMinor(advisory) ? advisory.Cves : advisory.Cves.Where(cve => !later.Contains(cve)));
+        return new CveEvidence { Fixes = [.. byAge[true]], OfRunning = [.. closed, .. changelog] };
+    }
+
     /// <param name="view">What was read.</param>
     /// <param name="installed">The newest installed kernel, if it is newer than the running one.</param>
     /// <param name="today">The date.</param>
@@ -41,16 +57,13 @@ internal sealed record CveEvidence
     {
         var running = view.Running.Release;
         var offers = view.Offers.OrNull();
-        var advisories = offers?.IsCurrent(today) == true ? view.Advisories.OrNull() ?? [] : [];
-        var fixes = advisories.Where(advisory => KernelRelease.IsNewer(advisory.Kernel, than: running)).ToList();
-        var evidence = new CveEvidence
+        var advisories = offers?.IsCurrent(today) == true ? offers.Advisories : [];
+        var evidence = Of(running, advisories, view.OfRunning.OrNull()?.Ids ?? []) with
         {
-            Fixes = fixes,
-            // A fix for a minor release appears again in the first advisory of the next one.
-            OfRunning = [.. advisories.Except(fixes).SelectMany(a => a.Cves), .. view.OfRunning.OrNull()?.Ids ?? []],
             Source = offers?.Date is null ? null : Dnf,
             Date = offers?.Date,
         };
+        var fixes = evidence.Fixes.ToList();
         var offered = (offers?.Kernels ?? []).Select(kernel => kernel.Release);
         var unnamed = offered.Where(kernel => KernelRelease.IsNewer(kernel, than: running))
             .Except(fixes.Select(advisory => advisory.Kernel)).ToList();
@@ -95,8 +108,6 @@ internal sealed record CveEvidence
             return new($"no repository has a kernel like {view.Running.Release}", RebootAdvice.Repositories);
         if (!offers.IsCurrent(today))
             return new($"dnf's metadata is older than {KernelOffers.LastsDays} days", RebootAdvice.Refresh);
-        if (!view.Advisories.IsKnown(out _, out unknown))
-            return new(unknown, RebootAdvice.Refresh);
         var built = offers.Kernels.Max(kernel => kernel.Built);
         return IsOld(built, today)
             ? new($"the repositories have had no new kernel since {built:yyyy-MM-dd}", RebootAdvice.Repositories)

@@ -22,6 +22,9 @@ public sealed record KernelsView
     /// <summary>What dnf's metadata says about the future of these patches. Null if it cannot be read.</summary>
     public PatchSupply? Supply { get; init; }
 
+    /// <summary>Finds the kernel that an update chooses, which takes seconds. Null if that cannot be known.</summary>
+    public Func<UpdateKernel?> ChooseKernel { get; init; } = () => null;
+
     /// <summary>You install the patches of this node, and there is none for the running kernel.</summary>
     public required bool IsPatchMissing { get; init; }
 }
@@ -82,7 +85,7 @@ public static class KernelUpdateChecks
 
     private static List<Issue> CheckOffers(string release, KernelsView view)
     {
-        Issue WithKernel(Issue issue) => Catalogue.WithKernelToInstall(issue, view.Supply?.FindKernelToInstall());
+        Issue WithKernel(Issue issue) => Catalogue.WithKernelOfUpdate(issue, view.ChooseKernel(), release);
         if (!view.Offered.IsKnown(out var offers, out var unknown))
             return [Catalogue.KernelPatchesUnknown.With(release, unknown)];
         if (offers is null)

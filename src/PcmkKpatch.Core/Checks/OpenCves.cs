@@ -39,6 +39,25 @@ internal sealed class OpenCves
     public IReadOnlyList<SevereCve> FindSevere() =>
         [.. _advisories.Select(one => FindSevere(one.Advisory, one.Open)).OfType<SevereCve>()];
 
+    /// <summary>
+    /// What is open, and is or may be important or critical. An advisory stands for its CVEs if it names none.
+    /// </summary>
+    public Dictionary<string, CveSeverity> FindMaybeSevere()
+    {
+        var found = new Dictionary<string, CveSeverity>();
+        foreach (var (advisory, open) in _advisories)
+        {
+            var vendors = advisory.Severity ?? (advisory.IsSecurity ? CveSeverity.Important : null);
+            var rated = advisory is { IsSecurity: true, Cves: [] }
+                ? [(advisory.Id, vendors)]
+                : open.Select(cve => (Id: cve, Severity: _yours.Find(cve) ?? vendors));
+            foreach (var (id, severity) in rated.Where(one => one.Severity >= CveSeverity.Important))
+                found.TryAdd(id, severity!.Value);
+        }
+
+        return found;
+    }
+
     /// <summary>Why an open CVE may be important or critical. Null if none can be.</summary>
     /// <returns>The reason, and whether the vendor has rated the advisory so.</returns>
     public (string Why, bool IsSevere)? FindDoubt()

@@ -38,19 +38,6 @@ public sealed class PatchSupply
     /// <summary>It is time to plan the next kernel.</summary>
     public bool IsEnding => End <= _today.AddDays(EndOfLife.SoonDays);
 
-    /// <summary>
-    /// The newest other kernel with live patches. An older one than this only counts if its patches have not ended.
-    /// </summary>
-    public string? FindKernelToInstall()
-    {
-        var others = _offers.Patches.Select(patch => patch.Kernel).Distinct().ToList();
-        if (KernelUpdateChecks.FindNewer(_release, others) is { } newer)
-            return newer;
-        var older = others.FindAll(other => KernelRelease.IsNewer(_release, than: other)
-            && new PatchSupply(other, _offers, _today).WhyEnded is null);
-        return HasPackages || older.Count == 0 ? null : KernelUpdateChecks.FindNewer(older[0], older) ?? older[0];
-    }
-
     /// <summary>A package with a newer patch than those in force. Null if there is none.</summary>
     public string? FindNewerPatch(KernelView running)
     {

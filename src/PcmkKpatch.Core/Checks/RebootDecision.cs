@@ -13,17 +13,17 @@ public sealed record RebootView
     /// <summary>dnf's metadata. A known null means that dnf does not manage this kernel.</summary>
     public required Fact<KernelOffers?> Offers { get; init; }
 
-    /// <summary>The advisories of all kernels of the running kind.</summary>
-    public required Fact<IReadOnlyList<Advisory>> Advisories { get; init; }
-
     /// <summary>The changelog of the running kernel. It is only read if a newer one is known.</summary>
     public required Fact<PackageCves> OfRunning { get; init; }
 
     /// <summary>The changelog of the newer kernel. It is only read if no advisory names that kernel.</summary>
     public required Fact<PackageCves> OfNewer { get; init; }
 
-    /// <summary>The CVEs of the live patches in force.</summary>
+    /// <summary>The CVEs in the changelogs of the live patches in force.</summary>
     public required Fact<IReadOnlyList<string>> OfPatches { get; init; }
+
+    /// <summary>False if the parameter patch names a file. Then an update installs no live patch.</summary>
+    public bool InstallsPatches { get; init; } = true;
 
     /// <summary>A newer live patch must be loaded. It may fix more CVEs.</summary>
     public required bool IsPatchDue { get; init; }
@@ -31,6 +31,10 @@ public sealed record RebootView
     public required Fact<EndOfLife> EndOfLife { get; init; }
 
     public required Fact<CveSeverities> Severities { get; init; }
+
+    /// <summary>What the live patches in force fix, according to their changelogs and their advisories.</summary>
+    public IReadOnlyList<string> Patched =>
+        [.. OfPatches.OrNull() ?? [], .. Offers.OrNull()?.FindPatchCves(Running.Release, Running.NamesInForce) ?? []];
 }
 
 /// <summary>
@@ -64,7 +68,10 @@ internal sealed class RebootDecision
 
     public RebootNeed Decide()
     {
-        var need = AddEnd(CheckCves());
+        var chosen = new KernelChoice(_view, _today).Choose();
+        var need = AddEnd(CheckCves() with { KernelToInstall = chosen.Release == Release ? null : chosen.Release });
+        if (need.Advice == RebootAdvice.InstallKernel)
+            need = need with { Why = need.Why + Catalogue.NameKernelOfUpdate(chosen, Release) };
         if (_installed is not null && FindWhyNoPatches() is { } why)
             return need with { Answer = RebootAnswer.Reboot, Why = why, Advice = RebootAdvice.Reboot };
         var unknown = _view.Newer.Unknown ?? _view.EndOfLife.Unknown;
@@ -88,18 +95,13 @@ internal sealed class RebootDecision
 
     private RebootNeed AddEnd(RebootNeed need)
     {
-        // An older kernel with live patches is no answer to an open CVE.
-        var other = _supply?.FindKernelToInstall();
-        var isNewer = other is not null && KernelRelease.IsNewer(other, than: Release);
-        need = need with { End = _yourEnd ?? _supply?.End, KernelToInstall = isNewer ? other : null };
+        need = need with { End = _yourEnd ?? _supply?.End };
         var isOver = _yourEnd < _today;
         if (!isOver && _supply?.WhyEnded is null)
             return need;
         var why = isOver
             ? $"the support of {Release} ended on {_yourEnd:yyyy-MM-dd} (source: {EndOfLife.File})"
             : $"live patches for {Release} have probably ended: {_supply!.WhyEnded} (source: {OfDnf})";
-        if (need.KernelToInstall is { } kernel)
-            why += Catalogue.NameNewestKernel(kernel);
         var isInstalled = _installed is not null && !KernelRelease.IsNewer(need.KernelToInstall ?? "", _installed);
         return need with
         {
@@ -113,7 +115,7 @@ internal sealed class RebootDecision
     private RebootNeed CheckCves()
     {
         var yours = _view.Severities.OrNull() ?? CveSeverities.Empty;
-        var open = new OpenCves(_evidence, _view.OfPatches.OrNull() ?? [], yours);
+        var open = new OpenCves(_evidence, _view.Patched, yours);
         var need = Weigh(open);
         var source = _evidence.Source == CveEvidence.Dnf
             ? OfDnf

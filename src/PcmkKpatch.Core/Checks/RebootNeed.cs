@@ -68,7 +68,7 @@ public sealed record RebootNeed(RebootAnswer Answer, string Why)
     /// <summary>The live patches for the running kernel have ended, or have probably ended.</summary>
     public bool HaveEnded { get; init; }
 
-    /// <summary>The newest kernel with live patches. Null unless it is newer than the running one.</summary>
+    /// <summary>The kernel that an update chooses. Null if that is the running one.</summary>
     public string? KernelToInstall { get; init; }
 
     public RebootAdvice Advice { get; init; }
@@ -165,7 +165,6 @@ public sealed record RebootNeed(RebootAnswer Answer, string Why)
             HasSevereCves = words.Text("severe") == Yes,
             End = Day("end"),
             HaveEnded = words.Text("ended") == Yes,
-            // It becomes part of a command.
             KernelToInstall = words.Text("install") is { } release && KernelRelease.IsPlain(release) ? release : null,
             Advice = EnumText.Parse<RebootAdvice>(words.Text("advice") ?? "") ?? RebootAdvice.None,
         };

@@ -90,7 +90,10 @@ public static class RebootSafety
         if (!start.MissingModules.IsKnown(out var missing, out unknown))
             yield return Catalogue.RebootModulesUnknown.With(node, unknown);
         else if (missing is not null)
-            yield return Catalogue.RebootModulesMissing.With(node, missing.Kernel, string.Join(", ", missing.Names));
+        {
+            var kind = missing.IsNeeded ? Catalogue.RebootModulesNeeded : Catalogue.RebootModulesMissing;
+            yield return kind.With(node, missing.Kernel, string.Join(", ", missing.Names));
+        }
     }
 
     // With shutdown-lock, what was active on a node that shuts down in an orderly way stays stopped until it is back.

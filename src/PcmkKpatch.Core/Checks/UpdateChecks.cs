@@ -56,13 +56,21 @@ public static class UpdateChecks
 
     /// <summary>
     /// Days may have passed since the download. The transaction must still install exactly what is missing: dnf would
-    /// also go back from a newer version that you have installed since.
+    /// also go back from a newer version that you have installed since. And a live patch may have closed a CVE since.
     /// </summary>
-    public static Issue? CheckTransaction(IUpdater updater, string id, string node)
+    public static Issue? CheckTransaction(IUpdater updater, KernelChange planned, KernelView running, string node)
     {
-        if (updater.ReadPrepared(id) is not { Problem: null } prepared)
+        if (updater.ReadPrepared(planned.Update!.Id) is not { Problem: null } prepared)
             return Catalogue.UpdateLost.With(node);
-        if (!updater.Test().IsKnown(out var tested, out var why))
+        if (planned.To != running.Release && running.InForce != prepared.InForce)
+        {
+            if (!updater.RateKernel(planned.To, prepared).IsKnown(out var whyNot, out var unknown))
+                return Catalogue.UpdateImpossible.With(node, unknown);
+            if (whyNot is not null)
+                return Catalogue.UpdateKernel.With(node, planned.To, whyNot);
+        }
+
+        if (!updater.Test(prepared).IsKnown(out var tested, out var why))
             return Catalogue.UpdateImpossible.With(node, why);
         var expected = UpdateResult.Of(prepared, updater.ReadInstalled()).Missing;
         var found = tested.Where(change => change.To is not null).ToList();

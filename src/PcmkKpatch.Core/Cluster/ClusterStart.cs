@@ -22,7 +22,10 @@ public sealed record ClusterStart(
 }
 
 /// <summary>Kernel modules that are loaded now, but that the kernel of the next boot does not have.</summary>
-public sealed record MissingModules(string Kernel, IReadOnlyList<string> Names);
+/// <param name="Kernel">Its release.</param>
+/// <param name="Names">The modules.</param>
+/// <param name="IsNeeded">One of them cannot have been renamed or merged, so what uses it would fail.</param>
+public sealed record MissingModules(string Kernel, IReadOnlyList<string> Names, bool IsNeeded = false);
 
 /// <summary>A delayed start of sbd.</summary>
 /// <param name="Delay">How long sbd waits.</param>

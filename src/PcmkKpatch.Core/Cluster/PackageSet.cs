@@ -4,7 +4,12 @@ using System.Text;
 namespace PcmkKpatch.Core.Cluster;
 
 /// <summary>An installed package.</summary>
-public sealed record InstalledPackage(string Name, string Version, string Architecture);
+public sealed record InstalledPackage(string Name, string Version, string Architecture)
+{
+    /// <summary>The text has only characters that rpm allows in a name or version, and is no option.</summary>
+    public static bool IsName(string text) => text is [not ('-' or '.'), ..]
+        && text.All(c => char.IsAsciiLetterOrDigit(c) || "._+-~^:%{}".Contains(c, StringComparison.Ordinal));
+}
 
 /// <summary>
 /// The packages of a node, in a text that is short enough to be published: a digest of all, and the versions of those

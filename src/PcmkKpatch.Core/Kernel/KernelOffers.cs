@@ -12,6 +12,12 @@ public sealed record OfferedKernel(string Release, DateOnly Built);
 /// <param name="Built">When it was built.</param>
 public sealed record PatchPackage(string Kernel, string Name, string? Module, DateOnly Built)
 {
+    /// <summary>What it fixes according to its advisories, and those of its earlier versions.</summary>
+    public IReadOnlyList<string> Cves { get; init; } = [];
+
+    /// <summary>A version lock keeps it from being installed.</summary>
+    public bool IsLocked { get; init; }
+
     /// <summary>kpatch-patch-5_14_0-362_8_1-1-3.el9_3.x86_64 has the module kpatch_5_14_0_362_8_1_1_3.</summary>
     public static string ModuleIn(string package) => package.Split(".el")[0]
         .Replace("kpatch-patch-", "kpatch-", StringComparison.Ordinal).Replace('-', '_').Replace('.', '_');
@@ -30,10 +36,30 @@ public sealed record KernelOffers(
     /// <summary>Metadata that is older than this proves nothing about today.</summary>
     public const int LastsDays = 30;
 
-    /// <summary>The repository of the newest kernel. Null if there is none.</summary>
-    public string? Repository { get; init; }
+    /// <summary>Those of all kernels of the running kind.</summary>
+    public IReadOnlyList<Advisory> Advisories { get; init; } = [];
+
+    public IReadOnlyList<OfferedKernel> InstalledKernels { get; init; } = [];
+
+    public IReadOnlyList<PatchPackage> InstalledPatches { get; init; } = [];
+
+    /// <summary>The kernels that this node cannot install or run, each with half a sentence that says why.</summary>
+    public IReadOnlyDictionary<string, string> Obstacles { get; init; } = new Dictionary<string, string>();
 
     public bool IsCurrent(DateOnly today) => Date?.AddDays(LastsDays) >= today;
+
+    /// <summary>The newest package with a patch for that kernel that is installed, or can be.</summary>
+    public PatchPackage? FindPatch(string kernel) => Patches.Where(patch => !patch.IsLocked).Concat(InstalledPatches)
+        .Where(patch => patch.Kernel == kernel && patch.Module is not null)
+        .MaxBy(patch => patch.Module!, Comparer<string>.Create((one, other) => PatchOrder.Compare(one, other) ?? 0));
+
+    /// <summary>The packages whose fixes these patches have: their own, and the earlier ones.</summary>
+    public IEnumerable<PatchPackage> FindPatches(string kernel, IReadOnlyList<string> modules) =>
+        Patches.Concat(InstalledPatches).Where(patch => patch.Kernel == kernel && patch.Module is { } own
+            && modules.Any(module => PatchOrder.Compare(module, own) >= 0));
+
+    public IReadOnlyList<string> FindPatchCves(string kernel, IReadOnlyList<string> modules) =>
+        [.. FindPatches(kernel, modules).SelectMany(patch => patch.Cves).Distinct()];
 }
 
 /// <summary>The CVEs that one version of the kernel fixes, according to its vendor.</summary>

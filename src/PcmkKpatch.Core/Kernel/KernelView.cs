@@ -38,14 +38,10 @@ public sealed record KernelView
     /// vendor patches (RHEL 8.5 and later 8.x) do not replace older ones. Those stay in force until the next boot and
     /// make no difference.
     /// </summary>
-    public string InForce
-    {
-        get
-        {
-            var names = PatchOrder.NewestOfEach(Patches.Where(patch => patch.InForce).Select(patch => patch.Name));
-            return names.Count > 0 ? string.Join(' ', names) : "none";
-        }
-    }
+    public string InForce => NamesInForce is { Count: > 0 } names ? string.Join(' ', names) : "none";
+
+    public IReadOnlyList<string> NamesInForce =>
+        PatchOrder.NewestOfEach(Patches.Where(patch => patch.InForce).Select(patch => patch.Name));
 
     public LivePatch? Patch(string name) => Patches.FirstOrDefault(patch => patch.Name == name);
 

@@ -40,11 +40,19 @@ public interface IUpdater
     /// <summary>Reads the RPM database.</summary>
     IReadOnlyList<InstalledPackage> ReadInstalled();
 
-    /// <summary>Tests the transaction with the downloaded files, and the room on the disks. Changes nothing.</summary>
+    /// <summary>
+    /// Downloads the files again that are gone. Then it tests their transaction, and the room on the disks.
+    /// </summary>
     /// <returns>What it would do, or why it is impossible.</returns>
-    Fact<IReadOnlyList<PackageChange>> Test();
+    Fact<IReadOnlyList<PackageChange>> Test(PreparedUpdate prepared);
 
-    /// <summary>Starts the transaction, and returns. Nothing ever kills it.</summary>
+    /// <summary>
+    /// Rates the kernel of an update again, with the live patches that are in force now (law 13). It takes seconds.
+    /// </summary>
+    /// <returns>Why this node must not change to it. Null if it may.</returns>
+    Fact<string?> RateKernel(string release, PreparedUpdate prepared);
+
+    /// <summary>Starts the transaction, and returns. It first fetches what it lacks. Nothing ever kills it.</summary>
     /// <param name="attempt">Its name. No attempt runs twice.</param>
     /// <param name="prepared">The packages.</param>
     /// <param name="isRepair">Installs all of them once more, whatever the RPM database says.</param>

@@ -166,8 +166,8 @@ public sealed partial class NodeRun
         List<Issue> issues =
             [.. warnings, .. realRun.Find(Scope.Patch, Stage.Gate), .. realRun.Find(Scope.Reboot, Stage.Gate)];
         issues.AddRange(due.Select(task => task.Unusable).OfType<Issue>());
-        if (realRun.NewKernel?.Update is { IsByHook: false } update
-            && UpdateChecks.CheckTransaction(ports.Updater, update.Id, run.Node) is { } ofUpdate)
+        if (realRun.NewKernel is { Update.IsByHook: false } planned
+            && UpdateChecks.CheckTransaction(ports.Updater, planned, kernel, run.Node) is { } ofUpdate)
             issues.Add(ofUpdate);
         // A reboot always drains the node, and gates cannot switch off all of its checks.
         if (realRun.NewKernel is not null)

@@ -17,9 +17,8 @@ public sealed partial class NodeRun
             return null;
         if (update.IsByHook)
             return UpdateChecks.CheckHook(run.Policy, run.Node) is { } unset ? Refuse(run, unset) : null;
-        return UpdateChecks.CheckTransaction(ports.Updater, update.Id, run.Node) is { } issue
-            ? Refuse(run, issue)
-            : GoTo(run.With(update with { IsTested = true }), Phase.Gate);
+        var issue = UpdateChecks.CheckTransaction(ports.Updater, run.NewKernel!, ports.Kernel.Read(), run.Node);
+        return issue is null ? GoTo(run.With(update with { IsTested = true }), Phase.Gate) : Refuse(run, issue);
     }
 
     // Everything is checked again before each request, because the worker may have been killed after the last one.
@@ -158,9 +157,9 @@ public sealed partial class NodeRun
     private string? FindMissingModules(Run run)
     {
         var levels = run.Policy.Levels(DrainMode.Standby, reboots: true);
+        string[] ids = [Catalogue.RebootModulesNeeded.Id, Catalogue.RebootModulesMissing.Id];
         return RebootSafety.CheckClusterStart(ports.Host.ReadClusterStart([]), run.Node)
-            .FirstOrDefault(issue => issue.Id == Catalogue.RebootModulesMissing.Id
-                && levels.LevelOf(issue) == GateLevel.Refuse)?.ToString();
+            .FirstOrDefault(issue => ids.Contains(issue.Id) && levels.LevelOf(issue) == GateLevel.Refuse)?.ToString();
     }
 
     // The new kernel may have no initramfs. If this fails, the old one can still be chosen at the console.

@@ -46,7 +46,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
             return (request with { Kernel = last!.NewKernel!.To }).WithDone(Node);
         if (request.IsByHook)
             return request;
-        if (!ports.Updater.HasDownloads() || ports.Updater.ReadPrepared(request.Id) is not { Problem: null } prepared)
+        if (ports.Updater.ReadPrepared(request.Id) is not { Problem: null } prepared)
             return request.WithRefusal(Node, Catalogue.UpdateLost.With(Node).ToString());
         var hasNothingToDo = prepared.Changes.Count == 0 && ports.Kernel.Read().Release == request.Kernel;
         return hasNothingToDo ? request.WithDone(Node) : request;

@@ -22,7 +22,19 @@ public sealed record PackageChange(string Name, string Architecture, string? Fro
         _ => $"{From} -> {To}",
     };
 
+    /// <summary>The same with its name.</summary>
+    public string Describe() => $"{Name} {DescribeVersions()}";
+
     public override string ToString() => $"{Name} {To ?? From}";
+}
+
+/// <summary>An update of a package that is not installed.</summary>
+/// <param name="Name">The package.</param>
+/// <param name="Version">Its newest version.</param>
+/// <param name="Reason">Why not. If dnf's solver is the cause, these are its words.</param>
+public sealed record SkippedPackage(string Name, string Version, string Reason)
+{
+    public override string ToString() => $"{Name} {Version}: {Reason}";
 }
 
 /// <summary>
@@ -31,18 +43,30 @@ public sealed record PackageChange(string Name, string Architecture, string? Fro
 /// <param name="Id">The id of the request.</param>
 public sealed record PreparedUpdate(string Id)
 {
-    /// <summary>The only format that this version reads.</summary>
-    public const int KnownFormat = 1;
+    /// <summary>The format that this version writes.</summary>
+    public const int KnownFormat = 2;
 
     public int Format { get; init; } = KnownFormat;
 
     public IReadOnlyList<PackageChange> Changes { get; init; } = [];
+
+    public IReadOnlyList<SkippedPackage> Skipped { get; init; } = [];
+
+    /// <summary>The new packages that only come because others need them. dnf removes them with those.</summary>
+    public IReadOnlyList<InstalledPackage> Dependencies { get; init; } = [];
+
+    /// <summary>The live patches that were in force when the kernel of the request was rated.</summary>
+    public string InForce { get; init; } = "";
 
     /// <summary>The live patch for the kernel of the request, if its package is among the changes.</summary>
     public PatchModule? Patch { get; init; }
 
     /// <summary>Why this node cannot take part. Null if it can.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>The packages whose files it needs.</summary>
+    public IReadOnlyList<InstalledPackage> ListArriving() =>
+        [.. Changes.Select(change => change.New).OfType<InstalledPackage>()];
 }
 
 /// <summary>

@@ -93,7 +93,7 @@ public sealed class ApprovalReader
             case ("rejected", _) when ReadPatch(words) is { } patch:
                 _rejected.Add(patch);
                 return null;
-            case ("package", [var name, var version, var architecture]) when words.All(IsName):
+            case ("package", [var name, var version, var architecture]) when words.All(InstalledPackage.IsName):
                 _packages.Add(new(name, version is ['0', ':', .. var rest] ? rest : version, architecture));
                 return null;
             case ("patch", [var none]) when ListFile.Is(none, "none"):
@@ -120,10 +120,7 @@ public sealed class ApprovalReader
 
     private static ApprovedPatch? ReadPatch(string[] words) =>
         words is [var name, { Length: >= 8 } build, ..] and { Length: <= 3 }
-        && words.All(IsName) && build.All(char.IsAsciiHexDigit)
+        && words.All(InstalledPackage.IsName) && build.All(char.IsAsciiHexDigit)
             ? new(name, build.ToLowerInvariant(), words.ElementAtOrDefault(2))
             : null;
-
-    private static bool IsName(string word) => char.IsAsciiLetterOrDigit(word[0])
-        && word.All(c => char.IsAsciiLetterOrDigit(c) || "._+-~^:".Contains(c, StringComparison.Ordinal));
 }

@@ -61,7 +61,7 @@ internal static class ApproveCommand
 
     // "release" does not know the name of the patch that it quarantines.
     private static ApprovedPatch ToRejected(Quarantine bad) =>
-        new(PackageId.IsName(bad.Patch) ? bad.Patch : "unknown", bad.Build);
+        new(InstalledPackage.IsName(bad.Patch) ? bad.Patch : "unknown", bad.Build);
 
     // A node only publishes its packages every hour.
     private static bool HasNewPackages(ClusterView view) =>

@@ -3,13 +3,26 @@ namespace PcmkKpatch.Commands;
 /// <summary>pcmk-kpatch prepare-update: the worker starts it, and reads its result when it has ended.</summary>
 internal static class PrepareUpdateCommand
 {
-    public static Subcommand Define(Services services) => new(
-        CommandGroup.Internal, "prepare-update", "download and test the packages of the requested update", [],
-        _ => Execute(services))
+    public static Subcommand Define(Services services)
     {
-        Description = "Downloads the packages of an update, and tests their transaction. The worker runs it.",
-        Example = $"journalctl --unit {Updater.PreparationUnit}",
-    };
+        var id = Subcommand.Word("ID", "Only fetch the files of this prepared update that are gone or damaged");
+        return new(
+            CommandGroup.Internal, "prepare-update", "download and test the packages of the requested update", [id],
+            parsed => parsed.GetValue(id) is { } prepared ? Complete(prepared) : Execute(services))
+        {
+            Description = "Downloads the packages of an update, and tests their transaction. The worker runs it.",
+            Example = $"journalctl --unit {Updater.PreparationUnit}",
+        };
+    }
+
+    private static int Complete(string id)
+    {
+        if (new UpdateFolder(Paths.Updates).Read(id) is not { } prepared)
+            return Terminal.Refuse("no update with that id was prepared on this node");
+        return Attempt.Run(() => DownloadFolder.Complete(prepared)) is { } failure
+            ? Terminal.Refuse($"its files are gone, and cannot be fetched: {failure}")
+            : Exit.NothingToDo;
+    }
 
     private static int Execute(Services services)
     {
@@ -22,8 +35,8 @@ internal static class PrepareUpdateCommand
         var approved = new Candidates().ReadKept().FirstOrDefault(kept => kept.Id == request.Digest)?.Approval;
         prepared = FindObstacle(services.Host.Node) is { } problem
             ? prepared with { Problem = problem }
-            : new UpdateDownload(Paths.Downloads, approved).Prepare(
-                request, services.Kernel.Read().Release, WantsPatch(services.Host.ReadPolicy()));
+            : new UpdateDownload(services.Host.Node, approved).Prepare(
+                request, services.Kernel.Read(), WantsPatch(services.Host.ReadPolicy()));
         folder.Write(prepared);
         Terminal.Print(prepared.Problem ?? $"ready to update {PackageUpdate.Of(prepared).Describe()}");
         return Exit.NothingToDo;

@@ -78,6 +78,8 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
             yield return new("Warning", warning) { HasCommands = true };
         if (report.Update is { } update)
             yield return new("Update", update.Summary);
+        foreach (var same in (report.Update?.Skipped ?? []).GroupBy(package => package.Reason))
+            yield return new("Skipped", $"{string.Join(", ", same.Select(package => package.Name))}: {same.Key}");
         if (report.Rehearsal is { } rehearsal)
             yield return new("Rehearse", rehearsal.ToString()) { HasCommands = true };
         foreach (var reboot in DescribeReboots(report.Reboots))

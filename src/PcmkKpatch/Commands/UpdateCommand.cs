@@ -55,7 +55,10 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
             return Refuse([Catalogue.UpdateNoHook.With(services.Host.NameOfNode())]);
         if (!isByHook && services.Host.ReadPolicy()?.Approved is { } approved)
             return Refuse([Catalogue.ApprovedOnly.With(approved)]);
-        if (!isByHook && DnfUpdate.FindObstacle() is { } obstacle)
+        // dnf loads its metadata while the cluster is asked.
+        var loading = isByHook ? null : FactReader.Try(() => new DnfSession(DnfView.Current, DnfUpdate.Deadline));
+        using var dnf = loading?.OrNull();
+        if (!isByHook && (DnfUpdate.FindObstacle() ?? loading!.Unknown) is { } obstacle)
             return Refuse([Catalogue.UpdateNoDnf.With(services.Host.NameOfNode(), obstacle)]);
         var earlier = updates.Read();
         if (earlier is { IsRefused: false })
@@ -65,12 +68,27 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
         if (offer.FindObstacles() is { Count: > 0 } obstacles)
             return Refuse(obstacles);
 
-        var kernel = isByHook ? "" : OfferPackages(offer, isSecurityOnly: kind == UpdateKind.Security);
-        if (isByHook)
-            offer.Print(hook!, reboots: kind == UpdateKind.HookAndReboot);
-        if (!isConfirmed && !Confirmation.Ask(Console.Out))
-            return Confirmation.RefuseWithout();
+        var kernel = "";
+        try
+        {
+            if (dnf is null)
+                offer.Print(hook!, reboots: kind == UpdateKind.HookAndReboot);
+            else
+                kernel = OfferPackages(dnf, offer, isSecurityOnly: kind == UpdateKind.Security);
+        }
+        catch (UpdateRefusedException refused)
+        {
+            return Refuse([refused.Issue]);
+        }
 
+        dnf?.Dispose();
+        return isConfirmed || Confirmation.Ask(Console.Out)
+            ? Request(kind, kernel, earlier, offer)
+            : Confirmation.RefuseWithout();
+    }
+
+    private int Request(UpdateKind kind, string kernel, UpdateRequest? earlier, UpdateOffer offer)
+    {
         var request = new UpdateRequest
         {
             Id = Guid.NewGuid().ToString("N")[..12],
@@ -98,19 +116,20 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
     }
 
     // Returns the release of the kernel.
-    private string OfferPackages(UpdateOffer offer, bool isSecurityOnly)
+    private string OfferPackages(DnfSession dnf, UpdateOffer offer, bool isSecurityOnly)
     {
         Terminal.Print("Asking dnf …");
-        var (dnf, running) = (new DnfUpdate(), services.Kernel.Read().Release);
-        var kernel = dnf.ChooseKernel(running, isSecurityOnly);
+        var running = services.Kernel.Read();
         var withPatch = PrepareUpdateCommand.WantsPatch(services.Host.ReadPolicy());
-        offer.Print(dnf.Preview(running, kernel.Release, isSecurityOnly, withPatch), kernel.Describe(running));
+        var update = new DnfUpdate(dnf, services.Host.NameOfNode(), running, withPatch);
+        var kernel = update.Choice.Choose(isSecurityOnly, offer.Kernels.Values);
+        offer.Print(update.Preview(kernel.Release, isSecurityOnly), kernel, running.Release);
         return kernel.Release;
     }
 
     private int Follow(UpdateRequest placed, UpdateOffer offer)
     {
-        for (var shown = new HashSet<string>(); ; Thread.Sleep(s_poll))
+        for (var counts = new Dictionary<string, int>(); ; Thread.Sleep(s_poll))
         {
             // This node may be the first one to leave the cluster.
             if (!FactReader.Try(updates.Read).IsKnown(out var request, out var unknown))
@@ -121,16 +140,28 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
                 return Exit.NothingToDo;
             }
 
-            foreach (var node in request.Nodes.Where(node => !shown.Contains(node)))
+            foreach (var node in request.Nodes.Where(node => !counts.ContainsKey(node)))
             {
-                if (UpdateList.Parse(updates.ReadList(node), request.Id) is { } packages && shown.Add(node))
-                    Terminal.Print($"{node} has downloaded and tested {PackageUpdate.Count(packages.Count)}");
+                if (UpdateList.Parse(updates.ReadList(node), request.Id) is not { } packages)
+                    continue;
+                counts[node] = packages.Count;
+                Terminal.Print(packages.Count == 0
+                    ? $"{node} has nothing to install"
+                    : $"{node} has downloaded and tested {PackageUpdate.Count(packages.Count)}");
             }
 
             if (request.IsRefused)
                 return Withdraw(request);
             if (!request.IsAgreed)
                 continue;
+            // A node without work deletes its list when it has noted that it is done.
+            bool HasWork(string node) => counts.GetValueOrDefault(node) > 0 || offer.Kernels[node] != request.Kernel;
+            if (!request.IsByHook && !request.Nodes.Any(HasWork))
+            {
+                Terminal.Print("No node has anything to install, so none is drained");
+                return Exit.NothingToDo;
+            }
+
             var ready = request.IsByHook ? "are ready" : "agree on the versions";
             Terminal.Print($"All nodes {ready}. The first run begins {offer.DescribeStart()}");
             Terminal.Print($"To follow it: pcmk-kpatch status --watch. {HowToCancel}");

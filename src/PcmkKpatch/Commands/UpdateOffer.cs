@@ -17,6 +17,10 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
     public IReadOnlyList<string> Nodes { get; } =
         [.. plan.Nodes.Where(node => node.NotPatched is null).Select(node => node.Name)];
 
+    /// <summary>The kernel that each of them runs.</summary>
+    public IReadOnlyDictionary<string, string> Kernels =>
+        Nodes.ToDictionary(node => node, node => view.Node(node)![AttributeNames.Kernel]);
+
     /// <summary>What you must fix first.</summary>
     public IReadOnlyList<Issue> FindObstacles()
     {
@@ -40,7 +44,8 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
 
     /// <param name="preview">What dnf would do on this node.</param>
     /// <param name="kernel">Which kernel would run, and why.</param>
-    public void Print(UpdatePreview preview, string kernel)
+    /// <param name="running">The kernel of this node.</param>
+    public void Print(UpdatePreview preview, UpdateKernel kernel, string running)
     {
         var changes = preview.Changes;
         var width = changes.Select(change => change.Name.Length).DefaultIfEmpty().Max();
@@ -50,10 +55,13 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
         Write("Packages", changes.Count == 0
             ? $"none on {view.LocalNode}. Other nodes may have some"
             : $"{count} on {view.LocalNode}, {preview.Bytes / 1e6:0.#} MB. The other nodes must get the same versions");
-        if (preview.Skipped.Count > 0)
-            Write("Skipped", $"{string.Join(", ", preview.Skipped)}: the new version does not fit that kernel");
-        Write("Kernel", kernel);
-        PrintCourse("updated and rebooted");
+        foreach (var skipped in preview.Skipped)
+            Write("Skipped", skipped.ToString());
+        Write("Kernel", kernel.Describe(running));
+        if (changes.Count > 0 || Kernels.Values.Any(release => release != kernel.Release))
+            PrintCourse("updated and rebooted");
+        else
+            Write("Next", "the other nodes ask their dnf. Only one that finds updates leaves the cluster for them");
     }
 
     /// <param name="hook">Its path.</param>

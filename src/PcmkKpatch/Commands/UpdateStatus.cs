@@ -11,6 +11,9 @@ internal sealed record UpdateStatus(
     string State, string Id, string By, DateTime Since, string Kind, string Kernel, IReadOnlyList<string> Open,
     IReadOnlyList<string> Done, string Summary)
 {
+    /// <summary>The updates that this node leaves out. Empty until it is ready.</summary>
+    public IReadOnlyList<SkippedPackage> Skipped { get; init; } = [];
+
     public static UpdateStatus Of(UpdateRequest request)
     {
         static string Names(IEnumerable<string> nodes) => string.Join(", ", nodes);
@@ -24,7 +27,10 @@ internal sealed record UpdateStatus(
         };
         return new(
             state, request.Id, request.By, request.Since.UtcDateTime, request.Kind.Word(), request.Kernel,
-            request.Open, request.Done, summary);
+            request.Open, request.Done, summary)
+        {
+            Skipped = FactReader.Try(() => new UpdateFolder(Paths.Updates).Read(request.Id)).OrNull()?.Skipped ?? [],
+        };
     }
 
     private static string Describe(UpdateRequest request) => request.Kind switch

@@ -27,8 +27,8 @@ internal sealed record KnownRuns
     public IReadOnlyDictionary<string, string> Silent { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Reads what the update with that id has changed on this node. Null if its record is gone.</summary>
-    public Func<string, IReadOnlyList<PackageChange>?> ReadPackages { get; init; } =
-        id => FactReader.Try(() => new UpdateFolder(Paths.Updates).Read(id)).OrNull()?.Changes;
+    public Func<string, PreparedUpdate?> ReadUpdate { get; init; } =
+        id => FactReader.Try(() => new UpdateFolder(Paths.Updates).Read(id)).OrNull();
 
     /// <summary>What else you should know.</summary>
     public required IReadOnlyList<string> Notes { get; init; }

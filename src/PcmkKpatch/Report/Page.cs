@@ -129,6 +129,9 @@ internal static class ReportPage
             .Select(name => Row(Html.Name(name), "–", Returned(run, name)));
         var packages = (run.Packages ?? []).Select(change =>
             Row(Html.Name(change.Name), Html.Text(change.From ?? "–"), Html.Text(change.To ?? "removed")));
+        var skipped = (run.Skipped ?? []).Select(package =>
+            Row(Html.Name(package.Name), Html.Text(package.Version), Html.Text(package.Reason)));
+        var ofSkipped = Table($"Skipped packages {of}", ["Package", "Version", "Why"], skipped);
         var drained = $"Resources that moved or stopped because of the drain {of}";
         return $"""
             <h4>{Html.Name(run.Node)}: {Coloured(run.Outcome, run.Word)}</h4>
@@ -143,7 +146,7 @@ internal static class ReportPage
             {Fact("Took", ReportWords.Took(run) + away)}
             {Fact("Updated", ReportWords.Packages(run) is { } updated ? Html.Text(updated) : null)}
             </dl>
-            {Table($"Packages {of}", ["Package", "Before", "After"], packages)}
+            {Table($"Packages {of}", ["Package", "Before", "After"], packages) + ofSkipped}
             {Table($"Phases {of}", ["Phase", "Began", "Took"], phases)}
             {Table(drained, ["Resource", "During the drain", "At the end"], moved.Concat(stopped).Concat(others))}
             {Evidence(run.Evidence)}

@@ -119,7 +119,7 @@ internal sealed class ReportBuilder(
             StartedBy = rollout.StartedBy,
             Patches = rollout.Patches,
             Nodes = [.. rollout.LastOfEach.Select(last => Node(rollout, last))],
-            Runs = [.. rollout.Runs.Select(run => ReportedRun.Of(run) with { Packages = FindPackages(run) })],
+            Runs = [.. rollout.Runs.Select(WithPackages)],
         };
     }
 
@@ -153,8 +153,11 @@ internal sealed class ReportBuilder(
         group down.Time by service! into times
         select (times.Key, times.Max());
 
-    private IReadOnlyList<PackageChange>? FindPackages(PastRun run) =>
-        run.Record?.Update is { IsInstalled: true } update ? known.ReadPackages(update.Id) : null;
+    private ReportedRun WithPackages(PastRun run)
+    {
+        var prepared = run.Record?.Update is { IsInstalled: true } update ? known.ReadUpdate(update.Id) : null;
+        return ReportedRun.Of(run) with { Packages = prepared?.Changes, Skipped = prepared?.Skipped };
+    }
 
     private RolledPatch Patch(PastRollout rollout, RolledPatch patch)
     {

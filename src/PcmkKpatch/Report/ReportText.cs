@@ -65,6 +65,8 @@ internal static class ReportText
         line("  Updated", ReportWords.Packages(run));
         foreach (var change in (run.Packages ?? []).Select(change => $"{change.Name} {change.DescribeVersions()}"))
             text.Write($"{"",-Indent}{PlainText.Clean(change, Terminal.LongestLine)}\n");
+        foreach (var skipped in run.Skipped ?? [])
+            line("  Skipped", skipped.ToString());
         line("  Moved", List(run.Moved.Select(move => ReportWords.Moved(run, move))));
         line("  Stopped", List(run.Stopped));
         if (run.Moved.Count + run.Stopped.Count > 0)

@@ -194,6 +194,9 @@ internal sealed record ReportedRun
     /// <summary>These packages, with their old and new versions; null if only its node knows them.</summary>
     public IReadOnlyList<PackageChange>? Packages { get; init; }
 
+    /// <summary>The updates that it has left out, each with its reason; null if only its node knows them.</summary>
+    public IReadOnlyList<SkippedPackage>? Skipped { get; init; }
+
     /// <summary>The live patches that were active before.</summary>
     public required IReadOnlyList<string> From { get; init; }
 

@@ -43,10 +43,13 @@ public sealed class AdvisoryTests
     [Test]
     public void a_kernel_that_is_not_installed_yet_is_named_with_its_command()
     {
-        var need = (s_important with { Newer = Fact.Known<string?>(null) }).Check();
+        var need = (View.With(Fix(Next, CveSeverity.Important, 45, 2), Fix(Next, CveSeverity.Important, 44, 1)) with
+        {
+            Newer = Fact.Known<string?>(null),
+        }).Check();
 
-        Assert.That(need.Answer, Is.EqualTo(RebootAnswer.Reboot));
-        Assert.That(need.NextStep, Does.EndWith(Catalogue.InstallKernel(Next)));
+        Assert.That((need.Answer, need.KernelToInstall), Is.EqualTo((RebootAnswer.Reboot, Next)));
+        Assert.That(need.NextStep, Does.EndWith("pcmk-kpatch update"));
     }
 
     [Test]
@@ -132,7 +135,6 @@ public sealed class AdvisoryTests
         RebootView[] views =
         [
             view with { Offers = Fact.Unknown<KernelOffers?>("no cache") },
-            view with { Advisories = Fact.Unknown<IReadOnlyList<Advisory>>("dnf failed") },
             view.With(new KernelOffers([], [], Date: null)),
             view.With(Offers with { Date = Ago(31) }),
             s_important.With(Offers with { Date = Ago(31) }),

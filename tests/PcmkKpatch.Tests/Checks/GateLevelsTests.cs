@@ -48,6 +48,7 @@ public sealed class GateLevelsTests
                     ["reboot.wait-for-all"] = GateLevel.Refuse,
                     ["reboot.without-patch"] = GateLevel.Warn,
                     ["reboot.modules-missing"] = GateLevel.Warn,
+                    ["reboot.modules-needed"] = GateLevel.Refuse,
                     ["reboot.modules-unknown"] = GateLevel.Warn,
                     ["fleet.kernel-drift"] = GateLevel.Warn,
                     ["fleet.package-drift"] = GateLevel.Warn,

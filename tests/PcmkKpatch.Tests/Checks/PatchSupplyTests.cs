@@ -9,6 +9,9 @@ public sealed class PatchSupplyTests
     private static readonly KernelOffers s_nextMinor =
         Offers.And(Build(OfNextMinor, 20)).And(Patch(OfNextMinor, 0, 20));
 
+    private static readonly RebootView s_unpatched =
+        View.With(Fix(Running, CveSeverity.Low, 200, 9)) with { OfPatches = Fact.Known<IReadOnlyList<string>>([]) };
+
     [Test]
     public void patches_last_for_a_year_from_the_first_package()
     {
@@ -32,7 +35,6 @@ public sealed class PatchSupplyTests
 
         Assert.That(issue.Id, Is.EqualTo("kernel.patches-ended"));
         Assert.That(issue.Command, Is.EqualTo("pcmk-kpatch update"));
-        Assert.That(issue.Remedy, Does.EndWith(Catalogue.InstallKernel(OfNextMinor)));
         Assert.That(issue.Why, Does.Contain("EUS").And.EndWith(OfNextMinor));
     }
 
@@ -54,11 +56,13 @@ public sealed class PatchSupplyTests
     [TestCase("5.14.0-570.39.1.el9_6.ppc64le", 10, false)]
     public void a_kernel_without_patches_is_told_the_one_to_install(string other, int age, bool isNamed)
     {
-        var issue = Check(Offers with { Patches = [Patch(other, 1, age)] }).Single();
+        var offers = Offers with { Kernels = [Build(Running, 200), Build(other, age)] };
+
+        var issue = Check(offers with { Patches = [Patch(other, 1, age)] }).Single();
 
         Assert.That(issue.Id, Is.EqualTo("kernel.no-patches"));
         Assert.That(issue.Command, Is.EqualTo("pcmk-kpatch update"));
-        Assert.That(issue.Remedy.EndsWith(Catalogue.InstallKernel(other)), Is.EqualTo(isNamed));
+        Assert.That(issue.Why.EndsWith(other), Is.EqualTo(isNamed));
     }
 
     [Test]
@@ -69,7 +73,7 @@ public sealed class PatchSupplyTests
         Assert.That((need.Answer, need.HaveEnded), Is.EqualTo((RebootAnswer.Unknown, true)));
         var notice = RebootChecks.FindNotices(need, "a", Running).Single();
         Assert.That(notice.Event, Is.EqualTo(Event.PatchesEnded));
-        Assert.That(notice.Why, Does.EndWith(Catalogue.InstallKernel(OfNextMinor)));
+        Assert.That((need.KernelToInstall, notice.Why.EndsWith("pcmk-kpatch update")), Is.EqualTo((OfNextMinor, true)));
         var published = RebootNeed.Parse(need.TextOf(View.Running), Running, View.Running.InForce)!;
         Assert.That(published with { Cves = need.Cves }, Is.EqualTo(need));
     }
@@ -110,6 +114,7 @@ public sealed class PatchSupplyTests
             Offered = Fact.Known<IReadOnlyList<OfferedPatch>?>(
                 [.. own.Select(patch => new OfferedPatch(patch.Name, IsEmpty: patch.Module is null))]),
             Supply = Supply(offers),
+            ChooseKernel = () => new KernelChoice(s_unpatched.With(offers), Today).Choose(),
             IsPatchMissing = false,
         };
         return [.. KernelUpdateChecks.Check(view, GateLevels.Default)];

@@ -34,6 +34,17 @@ public sealed class RebootChecksTests
     }
 
     [Test]
+    public void a_module_that_cannot_have_been_renamed_refuses_the_reboot()
+    {
+        var missing = Fact.Known<MissingModules?>(new(New, ["drbd"], IsNeeded: true));
+
+        var issue = Check(s_start with { MissingModules = missing }).Single();
+
+        Assert.That((issue.Id, GateLevels.Default.LevelOf(issue)),
+            Is.EqualTo(("reboot.modules-needed", GateLevel.Refuse)));
+    }
+
+    [Test]
     public void modules_that_the_next_kernel_lacks_are_a_warning_that_you_can_make_a_refusal()
     {
         var missing = Fact.Known<MissingModules?>(new(New, ["drbd", "sctp"]));

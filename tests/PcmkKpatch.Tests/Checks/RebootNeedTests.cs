@@ -14,7 +14,6 @@ public sealed class RebootNeedTests
         Running = Views.Kernel,
         Newer = Fact.Known<string?>(Newer),
         Offers = Fact.Known<KernelOffers?>(null),
-        Advisories = Fact.Unknown<IReadOnlyList<Advisory>>("not read"),
         OfNewer = Package("kernel-core-5.14.0-2", 4, 3, 2, 1),
         OfRunning = Package("kernel-core-5.14.0-1", 1),
         OfPatches = Fact.Known<IReadOnlyList<string>>([Cve(2)]),
@@ -132,15 +131,15 @@ public sealed class RebootNeedTests
     }
 
     // Root types the next step, and other users can write the attribute.
-    [TestCase("advice=install-kernel install=5.14.0-2", true)]
-    [TestCase("advice=install-kernel install=5.14.0-2%3Breboot", false)]
-    [TestCase("advice=of-a-later-version install=5.14.0-2", false)]
-    public void only_a_plain_release_becomes_part_of_a_command(string words, bool isUsed)
+    [TestCase("advice=install-kernel install=5.14.0-2", "5.14.0-2")]
+    [TestCase("advice=install-kernel install=5.14.0-2%3Breboot", null)]
+    [TestCase("advice=of-a-later-version", null)]
+    public void only_a_plain_release_is_read_and_none_becomes_part_of_a_command(string words, string? release)
     {
         var need = RebootNeed.Of(Publishing($"reboot kernel=5.14.0-1 patch=none {words} why=x"));
 
-        Assert.That(need.Answer, Is.EqualTo(RebootAnswer.Reboot));
-        Assert.That(need.NextStep?.Contains("5.14.0-2", StringComparison.Ordinal) == true, Is.EqualTo(isUsed));
+        Assert.That((need.Answer, need.KernelToInstall), Is.EqualTo((RebootAnswer.Reboot, release)));
+        Assert.That(need.NextStep ?? "", Does.Not.Contain("5.14.0-2"));
     }
 
     [Test]

@@ -25,8 +25,7 @@ internal static class Vendor
             Patches = [new LivePatch(Patch(Running, 2, 0).Module!, Enabled: true, InTransition: false, BuildId: null)],
         },
         Newer = Fact.Known<string?>(Next),
-        Offers = Fact.Known<KernelOffers?>(Offers),
-        Advisories = Fact.Known<IReadOnlyList<Advisory>>([Fix(Next, CveSeverity.Moderate, 45, 9)]),
+        Offers = Fact.Known<KernelOffers?>(Offers with { Advisories = [Fix(Next, CveSeverity.Moderate, 45, 9)] }),
         OfRunning = Fact.Unknown<PackageCves>("no package"),
         OfNewer = Fact.Unknown<PackageCves>("no package"),
         OfPatches = Fact.Known<IReadOnlyList<string>>([Cve(1)]),
@@ -56,10 +55,10 @@ internal static class Vendor
         };
 
     public static RebootView With(this RebootView view, params Advisory[] advisories) =>
-        view with { Advisories = Fact.Known<IReadOnlyList<Advisory>>(advisories) };
+        view with { Offers = Fact.Known<KernelOffers?>(view.Offers.OrNull()! with { Advisories = advisories }) };
 
     public static RebootView With(this RebootView view, KernelOffers offers) =>
-        view with { Offers = Fact.Known<KernelOffers?>(offers) };
+        (view with { Offers = Fact.Known<KernelOffers?>(offers) }).With([.. view.Offers.OrNull()?.Advisories ?? []]);
 
     public static KernelOffers And(this KernelOffers offers, OfferedKernel kernel) =>
         offers with { Kernels = [.. offers.Kernels, kernel] };

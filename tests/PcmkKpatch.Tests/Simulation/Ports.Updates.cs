@@ -31,12 +31,16 @@ internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
     IReadOnlyList<InstalledPackage> IUpdater.ReadInstalled() =>
         Call<InstalledPackage[]>("Updater.ReadInstalled", () => [.. Packages.Installed]);
 
-    Fact<IReadOnlyList<PackageChange>> IUpdater.Test() => Words("Updater.Test", () => Packages.Obstacle) is { } why
-        ? Fact.Unknown<IReadOnlyList<PackageChange>>(why)
-        : Fact.Known(Packages.Test());
+    Fact<IReadOnlyList<PackageChange>> IUpdater.Test(PreparedUpdate prepared) =>
+        Words("Updater.Test", () => Packages.Obstacle) is { } why
+            ? Fact.Unknown<IReadOnlyList<PackageChange>>(why)
+            : Fact.Known(Packages.Fetch(prepared).Test());
+
+    Fact<string?> IUpdater.RateKernel(string release, PreparedUpdate prepared) =>
+        Words("Updater.RateKernel", () => null) is { } why ? Fact.Unknown<string?>(why) : Packages.KernelRating;
 
     void IUpdater.StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair) =>
-        Call("Updater.StartTransaction", () => Packages.Start(attempt, prepared, isRepair));
+        Call("Updater.StartTransaction", () => Packages.Fetch(prepared).Start(attempt, prepared, isRepair));
 
     void IUpdater.StartHook(string attempt, HookCall call) =>
         Call("Updater.StartHook", () => Packages.StartHook(attempt, call));

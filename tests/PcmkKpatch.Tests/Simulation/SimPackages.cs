@@ -78,11 +78,14 @@ internal sealed class SimPackages(World world, SimNode node)
     public bool IsPreparing => _preparation is var (boot, until) && boot == node.BootCount && world.Now < until;
 
     /// <summary>A module that is in use, and that no other kernel has.</summary>
-    public string? ForeignModule { get; set; }
+    public (string Name, bool IsNeeded)? MissingModule { get; set; }
+
+    /// <summary>Why the kernel of the update would now open a CVE again.</summary>
+    public Fact<string?> KernelRating { get; set; } = Fact.Known<string?>(null);
 
     public MissingModules? FindMissingModules() =>
-        ForeignModule is { } module && node.Disk.Boot.NextKernel is { } next && next != SimKernel.Release
-            ? new(next, [module])
+        MissingModule is var (name, isNeeded) && node.Disk.Boot.NextKernel is { } next && next != SimKernel.Release
+            ? new(next, [name], isNeeded)
             : null;
 
     /// <summary>The node is out of the cluster, and its worker has said that you must act.</summary>
@@ -110,6 +113,12 @@ internal sealed class SimPackages(World world, SimNode node)
     }
 
     public void DeleteDownloads() => (_preparation, HasFolder, Downloaded) = (null, false, []);
+
+    public SimPackages Fetch(PreparedUpdate prepared)
+    {
+        (HasFolder, Downloaded) = (true, prepared.ListArriving());
+        return this;
+    }
 
     /// <summary>What dnf would do with the downloaded files. It also goes back to an older version.</summary>
     public IReadOnlyList<PackageChange> Test() =>
@@ -172,9 +181,10 @@ internal sealed class SimPackages(World world, SimNode node)
             files.Add(Package("kpatch-patch", patch.Name));
         Downloaded = [.. files.Except(Installed)];
         var hasPatch = Downloaded.Any(file => file.Name == "kpatch-patch");
+        var prepared = new PreparedUpdate(request.Id) { InForce = node.Kernel.View().InForce };
         Prepared[request.Id] = Obstacle is null
-            ? new PreparedUpdate(request.Id) { Changes = Test(), Patch = hasPatch ? OfferedPatch : null }
-            : new PreparedUpdate(request.Id) { Problem = Obstacle };
+            ? prepared with { Changes = Test(), Patch = hasPatch ? OfferedPatch : null }
+            : prepared with { Problem = Obstacle };
     }
 
     // rpm first installs all new versions, and then removes the old ones.

@@ -35,17 +35,19 @@ public sealed partial class UpdateTests
         ExpectAllUpdated(story);
     }
 
-    [TestCase("", true)]
-    [TestCase("reboot.modules-missing=refuse", false)]
-    public void a_kernel_that_lacks_a_module_is_not_booted_if_you_have_set_so(string gates, bool isBooted)
+    [TestCase("drbd", "", false)]
+    [TestCase("t10_pi", "", true)]
+    [TestCase("t10_pi", "reboot.modules-missing=refuse", false)]
+    public void a_kernel_that_lacks_a_module_is_only_booted_if_that_may_have_been_renamed(
+        string module, string gates, bool isBooted)
     {
         var story = Requested(new WorldOptions { Policy = Timing.Policy with { Gates = gates } });
-        story.A.Packages.ForeignModule = "drbd";
+        story.A.Packages.MissingModule = (module, IsNeeded: module == "drbd");
 
         story.UntilEnded();
 
         Assert.That(story.A.BootCount > 1, Is.EqualTo(isBooted));
-        Assert.That(story.Token.Reason.Contains("drbd"), Is.Not.EqualTo(isBooted));
+        Assert.That(story.Token.Reason.Contains(module), Is.Not.EqualTo(isBooted));
     }
 
     [TestCase(TransactionOutcome.PreFails, "(update.missing)")]
@@ -59,6 +61,18 @@ public sealed partial class UpdateTests
         ExpectOutside(story, reason);
         story.A.Packages.NextOutcome = TransactionOutcome.Complete;
         Assert.That(story.World.Admin.Updates.Repair(story.A), Is.Null);
+        ExpectAllUpdated(story);
+    }
+
+    [Test]
+    public void a_repair_fetches_what_it_lacks()
+    {
+        var story = Failing(TransactionOutcome.Killed).UntilEnded();
+
+        story.A.Packages.DeleteDownloads();
+        story.A.Packages.NextOutcome = TransactionOutcome.Complete;
+        story.World.Admin.Updates.Repair(story.A);
+
         ExpectAllUpdated(story);
     }
 

@@ -196,13 +196,20 @@ public sealed partial class UpdateTests
 
     [TestCase("full", "update.impossible")]
     [TestCase("newer", "update.changed")]
-    [TestCase("files", "update.changed")]
+    [TestCase("patch", "update.kernel")]
+    [TestCase("patch, and dnf fails", "update.impossible")]
     public void what_has_changed_since_the_download_is_found_before_the_drain(string change, string id)
     {
         var story = Ready();
         var packages = story.A.Packages;
         packages.Obstacle = change == "full" ? "At least 20MB more space needed on the / filesystem" : null;
-        packages.Downloaded = change == "files" ? [] : packages.Downloaded;
+        if (change.StartsWith("patch", StringComparison.Ordinal))
+        {
+            var prepared = packages.Prepared.Values.Single();
+            packages.Prepared[prepared.Id] = prepared with { InForce = "an older patch" };
+            packages.KernelRating = change == "patch" ? Fact.Known<string?>("CVE") : Fact.Unknown<string?>("no answer");
+        }
+
         if (change == "newer" && packages.Installed.Remove(SimPackages.Package("app", "1")))
             packages.Installed.Add(SimPackages.Package("app", "3"));
 
@@ -213,11 +220,24 @@ public sealed partial class UpdateTests
     }
 
     [Test]
-    public void a_node_whose_downloads_are_gone_ends_the_update()
+    public void a_node_whose_downloads_are_gone_fetches_them_before_its_drain()
+    {
+        var story = Ready();
+        story.A.Packages.DeleteDownloads();
+
+        story.World.Admin.ClearHold(node: null);
+        story.UntilPhase(story.A, Phase.Drain);
+
+        Assert.That(story.A.Packages.Downloaded, Does.Contain(s_newApp));
+        ExpectAllUpdated(story);
+    }
+
+    [Test]
+    public void a_node_whose_list_is_gone_ends_the_update()
     {
         var story = Ready();
 
-        story.B.Packages.DeleteDownloads();
+        story.B.Packages.Prepared.Clear();
 
         Assert.That(ExpectRefusal(story).Reason, Does.Contain("(update.lost)"));
     }

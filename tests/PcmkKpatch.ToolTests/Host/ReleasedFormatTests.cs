@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using PcmkKpatch.Tests;
 using PcmkKpatch.ToolTests.Support;
+using PcmkKpatch.Updates;
 
 namespace PcmkKpatch.ToolTests.Host;
 
@@ -37,6 +38,27 @@ internal sealed class ReleasedFormatTests(string commit)
         journal.Write(run! with { Reason = "continued" });
         stored["reason"] = "continued";
         AssertWhole(stored, journal.Read().Run!);
+    }
+
+    [Test]
+    public void an_update_opens_whole_while_it_waits_and_while_it_is_installed()
+    {
+        foreach (var sample in Samples.Where(sample => sample.FilesIn("state/updates").Length > 0))
+        {
+            var text = sample.Values("pcmk-kpatch-update").Single();
+            var request = UpdateRequest.Parse(text);
+            var prepared = new UpdateFolder(sample.At("state/updates")).Read(request.Id)!;
+
+            Assert.That(request.Text, Is.EqualTo(text));
+            var written = JsonSerializer.SerializeToNode(prepared, Records.Default.PreparedUpdate);
+            Assert.That(FindLost(ReadJson(sample.At($"state/updates/{request.Id}.json")), written), Is.Empty);
+            Assert.That((prepared.Skipped.Count, prepared.Dependencies.Count), Is.EqualTo((0, 0)));
+            Assert.That(DownloadFolder.PathOf(prepared.ListArriving()[0]), Does.EndWith("/app-2-1.x86_64.rpm"));
+            using var folder = new TempFolder();
+            sample.CopyTo("state", folder.Path);
+            if (new JournalFile(folder.Path).Read().Run is { } run)
+                AssertWhole(ReadNewestSlot(folder.At("run.journal")), run);
+        }
     }
 
     [TestCase("patched", Verdict.Patched)]

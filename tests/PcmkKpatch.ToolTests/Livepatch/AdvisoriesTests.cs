@@ -52,7 +52,7 @@ internal sealed class AdvisoriesTests
     [Test]
     public void a_repository_without_advisories_is_no_evidence_and_neither_is_none() => Run(_ =>
     {
-        DnfCache.Fill();
+        Dnf.FillCache();
         Assert.That((Check().Answer, Check().Advice), Is.EqualTo((RebootAnswer.Unknown, RebootAdvice.Repositories)));
 
         File.Delete("/etc/yum.repos.d/patches.repo");
@@ -69,7 +69,7 @@ internal sealed class AdvisoriesTests
         var need = Check();
 
         Assert.That((need.Answer, need.Advice), Is.EqualTo((RebootAnswer.Unknown, RebootAdvice.Refresh)));
-        Assert.That(DnfCache.IsEmpty(need.Why), need.Why);
+        Assert.That(RebootReader.IsCacheEmpty(need.Why), need.Why);
     });
 
     [Test]
@@ -95,7 +95,7 @@ internal sealed class AdvisoriesTests
             time.SetValue(made.ToUnixTimeSeconds());
         index.Save(file);
         Assert.That(Shell.Run("dnf", ["clean", "all"]).ExitCode, Is.Zero);
-        DnfCache.Fill();
+        Dnf.FillCache();
 
         var need = Check();
 
@@ -109,12 +109,12 @@ internal sealed class AdvisoriesTests
         const string NextMinor = "5.14.0-427.13.1.el9_4.x86_64";
         var patch = Rpms.Other("kpatch-patch-5_14_0-427_13_1", "0", $"Provides: kpatch-patch = {NextMinor}");
         node.Offer([.. Packages, Rpms.KernelCore("427.13.1.el9_4"), patch]);
-        DnfCache.Fill();
+        Dnf.FillCache();
 
         var need = Check();
 
         Assert.That((need.Answer, need.HaveEnded), Is.EqualTo((RebootAnswer.Unknown, true)), need.Why);
-        Assert.That(need.NextStep, Does.EndWith(Catalogue.InstallKernel(NextMinor)));
+        Assert.That(need.KernelToInstall, Is.EqualTo(NextMinor));
     });
 
     [TestCase("5.14.0-427.13.1.el9_4.x86_64", "kernel-core")]
@@ -127,7 +127,8 @@ internal sealed class AdvisoriesTests
         var package = new KernelPackage(release);
 
         Assert.That(package.Name, Is.EqualTo(name));
-        Assert.That(package.FindRelease($"{name}-{release.Split('+')[0]}"), Is.EqualTo(release));
+        var id = PackageId.Parse($"{name}-{release.Split('+')[0]}").Package;
+        Assert.That(package.FindRelease(new DnfPackage(id, 0, "", [], [], true, true)), Is.EqualTo(release));
     }
 
     private static void Run(Action<PackageNode> test) => PackageNode.Run([Rpms.Patch(3)], Packages, test);
@@ -152,11 +153,8 @@ internal sealed class AdvisoriesTests
 
     private static void Publish(PackageNode node, params XElement[] updates)
     {
-        var file = $"{node.Repository}/updateinfo.xml";
-        new XElement("updates", updates).Save(file);
-        var answer = Shell.Run("modifyrepo_c", [file, $"{node.Repository}/repodata"]);
-        Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
-        DnfCache.Fill();
+        node.AddMetadata("updateinfo.xml", new XElement("updates", updates).ToString());
+        Dnf.FillCache();
     }
 
     private static RebootNeed Check(string patch = Patch)
@@ -166,7 +164,7 @@ internal sealed class AdvisoriesTests
             Release = Rpms.Kernel,
             Patches = [new LivePatch(patch, Enabled: true, InTransition: false, BuildId: null)],
         };
-        var offers = FactReader.Try(() => RebootReader.ReadOffers(running.Release));
+        var offers = FactReader.Try(() => PackageNode.ReadCache()?.Offers);
         return RebootNeed.Check(RebootReader.Read(running, offers, isPatchDue: false), Today);
     }
 }

@@ -32,6 +32,11 @@ internal sealed class KernelModulesTests
             root, "lib/modules/2/modules.dep",
             "kernel/drivers/md/dm-mod.ko.xz:\nweak-updates/vendor_hba.ko: kernel/drivers/md/dm-mod.ko.xz\n");
         Assert.That(modules.FindMissing("2")!.Names, Is.EqualTo((string[])["drbd", "sctp"]));
+
+        Write(root, "lib/modules/1/modules.dep", "kernel/net/sctp/sctp.ko.xz:\n");
+        Assert.That(modules.FindMissing("2")!.IsNeeded, Is.False, "it may have another name there");
+        Write(root, "lib/modules/1/modules.dep", "extra/drbd.ko:\n");
+        Assert.That(modules.FindMissing("2")!.IsNeeded, Is.True);
     }
 
     private static void Write(TempFolder root, string path, string text)

@@ -222,8 +222,9 @@ internal sealed class PackageTroubleTests
     [Test]
     public void the_cache_is_not_waited_for_if_dnf_hangs() => PackageNode.Run([], [Ten], _ =>
     {
-        PackageNode.Tool("dnf", "exec sleep 300");
-        var failure = Assert.Throws<ToolFailedException>(() => DnfCache.ReadOffers(Rpms.Kernel))!;
+        File.WriteAllText("/etc/dnf/plugins/hangs.py", "import time; time.sleep(300)");
+        File.AppendAllText("/etc/dnf/dnf.conf", "pluginpath=/etc/dnf/plugins\n");
+        var failure = Assert.Throws<ToolFailedException>(() => PackageNode.ReadCache())!;
         Assert.That(failure.Reason, Is.EqualTo("no answer in 45 s"));
     });
 
@@ -239,11 +240,5 @@ internal sealed class PackageTroubleTests
         }
     });
 
-    private static void Lock(string file)
-    {
-        File.WriteAllText(
-            "/etc/dnf/plugins/versionlock.conf", "[main]\nenabled=1\nlocklist=/etc/dnf/plugins/versionlock.list\n");
-        var locked = Shell.Run("dnf", ["versionlock", "add", Rpms.NameOf(file)]);
-        Assert.That(locked.ExitCode, Is.Zero, locked.ToString());
-    }
+    private static void Lock(string file) => PackageNode.Lock(Rpms.NameOf(file));
 }

@@ -68,8 +68,8 @@ internal sealed class PackagesTests
         bool isInstalled, string setting, string? package) => PackageNode.Run(isInstalled ? [Nine] : [], [Ten], node =>
     {
         node.Configure($"gpgcheck=0\n{setting}");
-        Assert.That(Dnf.Offers(Rpms.Kernel), Has.Count.EqualTo(1), "dnf has the metadata now");
-        Assert.That(Dnf.FindInUpdates(Rpms.Kernel), Is.EqualTo(package));
+        Dnf.FillCache();
+        Assert.That(PackageNode.ReadCache()!.FindPatchInUpdates(), Is.EqualTo(package));
     });
 
     [TestCase(false)]

@@ -33,11 +33,7 @@ internal sealed partial class CheckTests : IDisposable
                 + "DropInPaths=/usr/lib/systemd/system/kpatch.service.d/pcmk-kpatch.conf\\nNeedDaemonReload=no\\n';; "
                 + "*) echo LoadState=not-found;; esac");
         // A repository that has a patch for this kernel. It is not installed, which is a note.
-        _box.Tool("dnf", $"""
-            echo 'package|kpatch-patch-5_14_0-362_8_1|(none)|1|3.el9_3|x86_64'
-            echo "built|$(date '+%F %R')|patches"
-            echo 'kpatch-patch = {Release}'
-            """);
+        _box.Tool("dnf", Offering(Patch("1-3.el9_3", "patches")));
         _box.Tool("rpm", "echo 'package kpatch-patch-5_14_0-362_8_1 is not installed'; exit 1");
         var document = _cib.Xml;
         document.Descendants("primitive")
@@ -143,22 +139,16 @@ internal sealed partial class CheckTests : IDisposable
             ("timedatectl", "echo no", "warning clock.unsynchronized"),
             ("corosync-cmapctl", "echo 'runtime.config.totem.token (u32) = 1000'", "warning corosync.token"),
             ("kpatch", "echo 0.9.3", "warning kpatch.version"),
-            ("dnf", "true", "warning kernel.no-patches"),
+            ("dnf", Offering(), "warning kernel.no-patches"),
             (
                 "systemctl",
                 "case $1 in show) printf 'LoadState=loaded\\nUnitFileState=disabled\\nDropInPaths=\\n"
                     + "NeedDaemonReload=no\\n';; esac",
                 "error kpatch.drop-in"));
+        var empty = Offering(Patch("0-0.el9_3", "patches"), Patch("0-0.el9_3", "@System"));
         AssertFinds(
-            (
-                "dnf",
-                "echo 'package|kpatch-patch-5_14_0-362_8_1|(none)|0|0.el9_3|x86_64'; "
-                    + $"date '+built|%F %R|patches'; echo 'kpatch-patch = {Release}'",
-                "note kernel.only-empty-patch"),
-            (
-                "rpm",
-                "echo 'package|kpatch-patch-5_14_0-362_8_1|(none)|0|0.el9_3|x86_64'",
-                "warning kpatch.not-excluded"),
+            ("dnf", empty, "note kernel.only-empty-patch"),
+            ("dnf", empty, "warning kpatch.not-excluded"),
             (
                 "systemctl",
                 "echo LoadState=not-found; [ $2 != dnf-automatic-install.timer ] || echo UnitFileState=enabled",
@@ -329,6 +319,17 @@ internal sealed partial class CheckTests : IDisposable
     }
 
     // With these scripts in the place of tools, there are these findings: "error …", "warning …" or "note …".
+    private static DnfPackage Patch(string version, string repository) => new(
+        new("kpatch-patch-5_14_0-362_8_1", version, "x86_64"), DateTimeOffset.UtcNow.ToUnixTimeSeconds(), repository,
+        [Release], Modules: [], IsAllowed: true, IsInUpdates: true);
+
+    private static string Offering(params DnfPackage[] patches)
+    {
+        var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        var list = new DnfList("kernel-core", [], patches, [], [], [new("patches", Answers: true, now, now)]);
+        return $"read question; echo '{JsonSerializer.Serialize(list, DnfJson.Default.DnfList)}'";
+    }
+
     private void AssertFinds(params (string Tool, string Script, string Finding)[] answers)
     {
         foreach (var (tool, script, _) in answers)

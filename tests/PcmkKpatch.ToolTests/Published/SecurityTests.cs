@@ -118,6 +118,6 @@ internal sealed class SecurityTests : IDisposable
     [TestCase("")]
     public void an_invalid_package_name_from_a_repository_is_refused(string name) =>
         Assert.That(
-            () => PackageId.ParseAll($"package|{name}|0|1|1.el9|x86_64\n"),
+            () => PackageId.Of(new(name, "1-1.el9", "x86_64")),
             Throws.Exception.With.Message.Contains("invalid package name"));
 }

@@ -52,7 +52,7 @@ internal sealed class PackageNode : IDisposable
     public void Configure(string more) =>
         File.WriteAllText(
             "/etc/yum.repos.d/patches.repo",
-            $"[patches]\nname=patches\nbaseurl=file://{Repository}\nmetadata_expire=0\n{more}\n"
+            $"[patches]\nname=patches\nbaseurl={WebServer.UrlOf(Repository)}\nmetadata_expire=0\n{more}\n"
         );
 
     /// <summary>Now the repository has these.</summary>
@@ -66,6 +66,43 @@ internal sealed class PackageNode : IDisposable
         Must(Shell.Run("createrepo_c", ["--quiet", Repository]));
         Expire();
     }
+
+    /// <summary>Adds updateinfo.xml or modules.yaml to the repository.</summary>
+    public void AddMetadata(string name, string text)
+    {
+        File.WriteAllText($"{Repository}/{name}", text);
+        Must(Shell.Run("modifyrepo_c", [$"{Repository}/{name}", $"{Repository}/repodata"]));
+        Expire();
+    }
+
+    /// <summary>Now the repository has these security advisories. A reference that is no CVE gets no id.</summary>
+    public void Advise(params (string File, string Severity, string References)[] advisories)
+    {
+        var updates = advisories.Select((advisory, number) =>
+        {
+            var id = PackageId.Parse(Rpms.NameOf(advisory.File));
+            var references = advisory.References.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(word => word is ['C', ..] ? $"<reference id='{word}' type='cve'/>" : "<reference/>");
+            return $"""
+                <update type='security' status='final'><id>TEST-{number}</id><severity>{advisory.Severity}</severity>
+                <references>{string.Concat(references)}</references><pkglist><collection>
+                <package name='{id.Name}' epoch='0' version='{id.Version}' release='{id.Release}' arch='{id.Arch}'/>
+                </collection></pkglist></update>
+                """;
+        });
+        AddMetadata("updateinfo.xml", $"<updates>{string.Concat(updates)}</updates>");
+    }
+
+    /// <summary>Locks the installed versions of these packages.</summary>
+    public static void Lock(string pattern)
+    {
+        File.WriteAllText(
+            "/etc/dnf/plugins/versionlock.conf", "[main]\nenabled=1\nlocklist=/etc/dnf/plugins/versionlock.list\n");
+        Must(Shell.Run("dnf", ["versionlock", "add", pattern]));
+    }
+
+    /// <summary>What the metadata that dnf has says, as the self-check reads it.</summary>
+    public static DnfKernels? ReadCache() => RebootReader.ReadCache(RebootReader.OpenCache(Rpms.Kernel), Rpms.Kernel);
 
     /// <summary>
     /// Makes a new key, and signs these packages of the repository. Returns the configuration that requires signatures.

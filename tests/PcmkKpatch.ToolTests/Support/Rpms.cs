@@ -6,7 +6,8 @@ namespace PcmkKpatch.ToolTests.Support;
 internal static class Rpms
 {
     private static readonly TempFolder s_folder = Cleanup.AtTheEnd(new TempFolder());
-    private static readonly Dictionary<string, string> s_built = [];
+    private static readonly Dictionary<string, string[]> s_built = [];
+    private static readonly string[] s_usualParts = ["", "core", "modules-core", "modules-extra"];
 
     /// <summary>The release of the kernel that the patches are for.</summary>
     public static string Kernel { get; } = "5.14.0-362.8.1.el9_3.x86_64";
@@ -43,15 +44,30 @@ internal static class Rpms
 
     /// <summary>A package with a file, and with scriptlets that can be told to fail.</summary>
     public static string Program(
-        string name, int version, string more = "%{nil}", int bytes = 1, string inPost = ":") =>
-        Build("program", $"program={name}\0program_version={version}\0more={more}\0bytes={bytes}\0in_post={inPost}");
+        string name, int version, string more = "%{nil}", int bytes = 1, string inPost = ":", string release = "1",
+        string architecture = "x86_64") => BuildAll(
+            "program",
+            $"program={name}\0program_version={version}\0program_release={release}\0more={more}\0bytes={bytes}\0"
+                + $"in_post={inPost}",
+            architecture: architecture).Single();
 
-    /// <summary>The packages of a kernel that is installed beside others.</summary>
-    public static string[] Kernels(string build)
+    /// <summary>The packages of a kernel that a node usually has.</summary>
+    /// <param name="build">For example 362.8.1.el9_3.</param>
+    /// <param name="more">Another macro of kernel.spec, as name=value.</param>
+    public static string[] Kernels(string build, string more = "unused=1") =>
+        [.. s_usualParts.Select(part => KernelPart(build, part, more))];
+
+    public static string KernelPart(string build, string part, string more = "unused=1") =>
+        BuildAll("kernel", $"kernel_build={build}\0{more}")
+            .Single(file => NameOf(file) == $"{$"kernel-{part}".TrimEnd('-')}-5.14.0-{build}.x86_64");
+
+    /// <summary>The live patch for any kernel. Number 0 is the empty package.</summary>
+    public static string PatchFor(string build, int number, int daysAgo = 0, string cves = "none")
     {
-        string Kernel(string name) =>
-            Build("program", $"program={name}\0program_version=5.14.0\0program_release={build}.el9_3\0is_kernel=1");
-        return [Kernel("kernel-core"), Kernel("kernel-modules-extra")];
+        var (kernel, family) = ($"5.14.0-{build}.x86_64", $"5_14_0-{build.Split(".el")[0].Replace('.', '_')}");
+        var content = number == 0 ? "empty=1\0patch_version=0" : $"module={Module("1", number, kernel, family)}";
+        var defines = $"kernel_release={kernel}\0family={family}\0patch_release={number}\0cves={cves}\0{content}";
+        return BuildAll("kpatch-patch", defines, daysAgo).Single();
     }
 
     /// <summary>A package without files.</summary>
@@ -65,12 +81,13 @@ internal static class Rpms
     public static string PathOf(int number, string version = "1") =>
         $"/usr/lib/kpatch/{Kernel}/kpatch-5_14_0-362_8_1-{version}-{number}.ko";
 
-    private static string Module(string version, int number)
+    private static string Module(string version, int number, string? kernel = null, string family = "5_14_0-362_8_1")
     {
-        var path = s_folder.At($"{version}-{number}.ko");
+        var name = $"kpatch_{family.Replace('-', '_')}_{version}_{number}";
+        var path = s_folder.At($"{name}.ko");
         var module = new ModuleFile
         {
-            Info = $"name=kpatch_5_14_0_362_8_1_{version}_{number}\0livepatch=Y\0vermagic={Kernel} SMP mod_unload\0",
+            Info = $"name={name}\0livepatch=Y\0vermagic={kernel ?? Kernel} SMP mod_unload\0",
             Notes = ModuleFile.BuildIdNote([0xAB, (byte)number]),
         };
         lock (s_built)
@@ -83,35 +100,31 @@ internal static class Rpms
         return path;
     }
 
-    private static string Build(string spec, string defines)
+    private static string Build(string spec, string defines) => BuildAll(spec, defines).Single();
+
+    private static string[] BuildAll(string spec, string defines, int daysAgo = 0, string architecture = "x86_64")
     {
         lock (s_built)
         {
-            if (s_built.TryGetValue(spec + defines, out var file))
-                return file;
+            var key = $"{spec} {defines} {daysAgo} {architecture}";
+            if (s_built.TryGetValue(key, out var files))
+                return files;
             var top = s_folder.At($"build-{s_built.Count}");
+            string[] macros =
+            [
+                $"_topdir={top}", $"_dbpath={top}/db", $"kernel_release={Kernel}",
+                "use_source_date_epoch_as_buildtime=1", .. defines.Split('\0'),
+            ];
             var answer = Shell.Run(
-                "rpmbuild",
+                "env",
                 [
-                    "-bb",
-                    "--quiet",
-                    "--define",
-                    $"_topdir {top}",
-                    "--define",
-                    $"_dbpath {top}/db",
-                    "--define",
-                    $"kernel_release {Kernel}",
-                    .. defines
-                        .Split('\0')
-                        .SelectMany(define =>
-                            (string[])
-                                ["--define", define.Split('=', 2) is var words ? $"{words[0]} {words[1]}" : define]),
+                    $"SOURCE_DATE_EPOCH={DateTimeOffset.UtcNow.AddDays(-daysAgo).ToUnixTimeSeconds()}",
+                    "rpmbuild", "-bb", "--quiet", $"--target={architecture}",
+                    .. macros.SelectMany(macro => (string[])["--define", string.Join(' ', macro.Split('=', 2))]),
                     Path.Combine(TestContext.CurrentContext.TestDirectory, "Specs", spec + ".spec"),
                 ]);
             Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
-            return s_built[spec + defines] = Directory
-                .GetFiles($"{top}/RPMS", "*.rpm", SearchOption.AllDirectories)
-                .Single();
+            return s_built[key] = Directory.GetFiles($"{top}/RPMS", "*.rpm", SearchOption.AllDirectories);
         }
     }
 }

@@ -180,6 +180,13 @@ internal sealed class Sandbox : IDisposable
     /// <summary>Puts a script into the place of a tool.</summary>
     public void Tool(string name, string script)
     {
+        // Questions go to the interpreter of dnf.
+        if (name == "dnf")
+        {
+            name = "dnf-python";
+            Shell.WriteProgram(_folder.At("tools/dnf"), "", interpreter: _folder.At($"tools/{name}"));
+        }
+
         var path = _folder.At($"tools/{name}");
         File.WriteAllText($"{path}.sh", script);
         File.Delete(path);

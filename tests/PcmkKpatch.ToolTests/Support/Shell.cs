@@ -17,10 +17,10 @@ internal static class Shell
     /// Writes a program that this process starts next. Another process writes it: if this one did, a thread that starts
     /// something at that moment could keep the file open, and it could not be executed ("Text file busy").
     /// </summary>
-    public static void WriteProgram(string path, string script)
+    public static void WriteProgram(string path, string script, string interpreter = "/bin/sh")
     {
-        const string Write = "rm -f \"$1\"; printf '#!/bin/sh\\n%s\\n' \"$2\" >\"$1\"; chmod 755 \"$1\"";
-        var answer = Run("sh", ["-c", Write, "sh", path, script]);
+        const string Write = "rm -f \"$1\"; printf '#!%s\\n%s\\n' \"$3\" \"$2\" >\"$1\"; chmod 755 \"$1\"";
+        var answer = Run("sh", ["-c", Write, "sh", path, script, interpreter]);
         Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
     }
 

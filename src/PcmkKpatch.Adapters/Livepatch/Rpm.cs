@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Updates;
+namespace PcmkKpatch.Livepatch;
 
 /// <summary>What rpm says about installed packages and about files.</summary>
 internal static class Rpm
@@ -15,16 +15,18 @@ internal static class Rpm
 
     /// <summary>The package that has installed this file, in its exact version. Null if none has.</summary>
     public static string? FindOwner(string path) =>
-        PackageId.ParseAll(Tool.TryRun("rpm", ["--query", "--queryformat", PackageId.Format, "--file", path]).Output)
-            is [var owner] ? owner.ToString() : null;
+        FactReader.Try(() => Query(["--file", path])).OrNull() is [var owner] ? PackageId.Of(owner).ToString() : null;
 
-    /// <summary>The package in each file.</summary>
-    public static IReadOnlyList<(string Path, InstalledPackage Package)> ReadFiles(IReadOnlyList<string> files)
+    /// <summary>Exactly this version is installed.</summary>
+    public static bool IsInstalled(InstalledPackage package) => Query(["--all", package.Name]).Contains(package);
+
+    /// <summary>Those of these files whose digests are right. Their signatures were checked at the download.</summary>
+    public static IReadOnlySet<string> FindIntact(IReadOnlyList<string> files)
     {
-        var packages = files.Count == 0 ? [] : Query(["--package", "--nomanifest", .. files]);
-        return packages.Count == files.Count
-            ? [.. files.Zip(packages)]
-            : throw new ToolFailedException("rpm --query --package", 0, "it did not read each file");
+        string[] check = ["--checksig", "--nosignature", "--define", "_pkgverify_level digest"];
+        var lines = files.Count == 0 ? "" : Tool.TryRun("rpm", [.. check, .. files], s_deadline).Output;
+        return lines.Split('\n').Select(line => line.Split(": ")).Where(words => words is [_, "digests OK"])
+            .Select(words => words[0]).ToHashSet();
     }
 
     // dnf has checked the signatures at the download, and they take most of the time.

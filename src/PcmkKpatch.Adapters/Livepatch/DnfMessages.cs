@@ -1,0 +1,131 @@
+using System.Text.Json.Serialization;
+
+namespace PcmkKpatch.Livepatch;
+
+/// <summary>A question to ask-dnf.py.</summary>
+/// <param name="Ask">The method that answers it.</param>
+internal record DnfQuestion(string Ask);
+
+/// <param name="Running">The release of the running kernel.</param>
+/// <param name="Core">The name of its package, if none says that it has it.</param>
+/// <param name="Modules">The kernel modules that are loaded.</param>
+/// <param name="ReadsReleases">Also read what these packages provide. That is slow with RHEL's.</param>
+internal sealed record ListQuestion(string Running, string Core, IReadOnlyList<string> Modules, bool ReadsReleases)
+    : DnfQuestion("list_kernels");
+
+/// <summary>Which updates a transaction has.</summary>
+internal enum UpgradeScope
+{
+    [JsonStringEnumMemberName("none")]
+    None,
+
+    [JsonStringEnumMemberName("all")]
+    All,
+
+    [JsonStringEnumMemberName("security")]
+    Security,
+}
+
+/// <summary>A transaction for dnf's solver. Only one with updates installs weak dependencies.</summary>
+internal sealed record ResolveQuestion() : DnfQuestion("resolve")
+{
+    public UpgradeScope Upgrade { get; init; }
+
+    public IReadOnlyList<InstalledPackage> Install { get; init; } = [];
+
+    public IReadOnlyList<InstalledPackage> InstallIfPossible { get; init; } = [];
+
+    public IReadOnlyList<string> Files { get; init; } = [];
+
+    /// <summary>The solver does not see these in the repositories. It still sees what is installed.</summary>
+    public IReadOnlyList<InstalledPackage> Hide { get; init; } = [];
+
+    /// <summary>As --nobest.</summary>
+    public bool MaySkip { get; init; }
+}
+
+internal sealed record DownloadQuestion(IReadOnlyList<InstalledPackage> Packages, string Folder)
+    : DnfQuestion("download");
+
+/// <summary>What comes instead of an answer. The script ends after it.</summary>
+/// <param name="Error">dnf's message.</param>
+/// <param name="LockedBy">The process that holds one of dnf's locks.</param>
+internal sealed record DnfFailure(string Error, int? LockedBy);
+
+/// <summary>A package in a repository, or an installed one.</summary>
+/// <param name="Id">Its name, version and architecture.</param>
+/// <param name="Built">When it was built, in seconds since 1970.</param>
+/// <param name="Repository">Where it is.</param>
+/// <param name="Releases">The kernels that it has, or that its live patch is for.</param>
+/// <param name="Modules">The loaded modules that it has.</param>
+/// <param name="IsAllowed">No exclusion and no version lock hides it. For a live patch, only a lock counts.</param>
+/// <param name="IsInUpdates">"dnf upgrade" sees it.</param>
+/// <param name="Fits">The versions of the kernels that have what its modules require. Null if it does not say.</param>
+internal sealed record DnfPackage(
+    InstalledPackage Id, long Built, string Repository, IReadOnlyList<string> Releases, IReadOnlyList<string> Modules,
+    bool IsAllowed, bool IsInUpdates, IReadOnlyList<string>? Fits = null)
+{
+    [JsonIgnore]
+    public bool IsInstalled => Repository == "@System";
+}
+
+/// <summary>An advisory, once for each of its packages.</summary>
+internal sealed record DnfAdvisory(
+    InstalledPackage Id, string Advisory, bool IsSecurity, string Severity, long Updated,
+    IReadOnlyList<string> References);
+
+/// <param name="Name">Its id.</param>
+/// <param name="Answers">False if dnf goes on without it, because of skip_if_unavailable.</param>
+/// <param name="Made">When it made its metadata, in seconds since 1970.</param>
+/// <param name="Checked">When dnf last asked it for newer metadata.</param>
+internal sealed record DnfRepository(string Name, bool Answers, long Made, long Checked);
+
+/// <param name="Core">The package that has the kernels of the running kind.</param>
+/// <param name="Kernels">Every version of every package whose name begins with "kernel".</param>
+/// <param name="Patches">Every version of every package with live patches.</param>
+/// <param name="Drivers">Every version of the other packages that have a loaded module.</param>
+/// <param name="Advisories">Those about the kernels of the running kind, and about live patches.</param>
+/// <param name="Repositories">The enabled ones.</param>
+internal sealed record DnfList(
+    string Core, IReadOnlyList<DnfPackage> Kernels, IReadOnlyList<DnfPackage> Patches,
+    IReadOnlyList<DnfPackage> Drivers, IReadOnlyList<DnfAdvisory> Advisories,
+    IReadOnlyList<DnfRepository> Repositories);
+
+internal sealed record DnfUpgrade(InstalledPackage Id, string Repository);
+
+/// <param name="WithPackages">The repositories that have any version of a package that is installed here.</param>
+/// <param name="WithAdvisories">Those that have an advisory about such a package.</param>
+/// <param name="Upgrades">The newest version of each package that has an update.</param>
+internal sealed record DnfSources(
+    IReadOnlyList<string> WithPackages, IReadOnlyList<string> WithAdvisories, IReadOnlyList<DnfUpgrade> Upgrades);
+
+/// <param name="Id">The package.</param>
+/// <param name="Bytes">The size of its file.</param>
+/// <param name="IsInstallOnly">It is installed beside its other versions, as a kernel is.</param>
+/// <param name="IsDependency">It only comes because another package requires or recommends it.</param>
+internal sealed record DnfArrival(InstalledPackage Id, long Bytes, bool IsInstallOnly, bool IsDependency);
+
+/// <param name="Id">The newest version, which is not installed.</param>
+/// <param name="Reason">The solver's words. Null if an exclusion or a version lock hides it.</param>
+internal sealed record DnfSkip(InstalledPackage Id, string? Reason);
+
+/// <param name="Id">The package.</param>
+/// <param name="Name">Its file in the folder of the question.</param>
+/// <param name="Distrust">What is wrong with its signature. Empty if nothing is.</param>
+internal sealed record DnfFile(InstalledPackage Id, string Name, string Distrust);
+
+internal sealed record DnfFiles(IReadOnlyList<DnfFile> Files);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, UseStringEnumConverter = true,
+    RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(DnfQuestion))]
+[JsonSerializable(typeof(ListQuestion))]
+[JsonSerializable(typeof(ResolveQuestion))]
+[JsonSerializable(typeof(DownloadQuestion))]
+[JsonSerializable(typeof(DnfFailure))]
+[JsonSerializable(typeof(DnfList))]
+[JsonSerializable(typeof(DnfSources))]
+[JsonSerializable(typeof(DnfTransaction))]
+[JsonSerializable(typeof(DnfFiles))]
+internal sealed partial class DnfJson : JsonSerializerContext;

@@ -1,0 +1,265 @@
+"""Answers questions about packages from one view of dnf 4, and decides nothing. DnfSession.cs starts it.
+
+Each line of its input is a question in JSON, and gets one line as its answer. DnfMessages.cs explains their members.
+It must run with Python 3.6 and dnf 4.4.2, which RHEL 8.4 has."""
+
+import json
+import os
+import re
+import sys
+import time
+from typing import Any, Dict, Iterable, List, Optional, Set, Tuple
+
+import dnf  # type: ignore[import]
+import hawkey  # type: ignore[import]
+import libdnf  # type: ignore[import]
+
+Json = Dict[str, Any]
+Key = Tuple[str, str, str]
+
+PATCH = "kpatch-patch"
+NEEDS_KERNEL = re.compile(r"kernel(\(|(-core|-modules[a-z-]*)?(-uname-r)?( |$))")
+DEPENDENCY = (libdnf.transaction.TransactionItemReason_DEPENDENCY, libdnf.transaction.TransactionItemReason_WEAK_DEPENDENCY)
+
+
+def key_of(package: Any) -> Key:
+    return package.name, re.sub("^0:", "", package.evr), package.arch
+
+
+def describe(package: Any, **more: Any) -> Json:
+    return {"id": dict(zip(("name", "version", "architecture"), key_of(package))), **more}
+
+
+def provided(package: Any, name: str) -> List[str]:
+    """The versions in which the package provides that name."""
+    return [text[len(name) + 3:] for text in map(str, package.provides) if text.startswith(name + " = ")]
+
+
+class View:
+    def __init__(self, base: Any, options: List[str]) -> None:
+        """Sets dnf up as its command line does."""
+        self.base = base
+        conf = base.conf
+        conf.read(priority=dnf.conf.PRIO_MAINCONFIG)
+        conf.substitutions.update_from_etc(conf.installroot, varsdir=conf.varsdir)
+        conf.exit_on_lock = "--exit-on-lock" in options
+        # Otherwise dnf notes each download, and deletes it after the next transaction.
+        conf.keepcache = True
+        if "--disableexcludes" in options:
+            conf.disable_excludes = ["all"]
+        # The plugin kpatch would add a live patch, and hide the kernels without one.
+        base.init_plugins(disabled_glob=["kpatch"])
+        base.pre_configure_plugins()
+        base.read_all_repos()
+        base.configure_plugins()
+        if "--norepos" in options:
+            base.repos.all().disable()
+        self.repositories = list(base.repos.iter_enabled())
+        for repository in self.repositories:
+            if "--cacheonly" in options:
+                repository._repo.setSyncStrategy(dnf.repo.SYNC_ONLY_CACHE)
+            else:
+                repository._repo.expire()
+        self.sack = base.fill_sack()
+        self.settings = (conf.best, conf.install_weak_deps)
+        self.held_patches = self.show_patches()
+
+    def query(self) -> Any:
+        """All packages, also those that an exclusion or a version lock hides."""
+        return self.sack.query(flags=hawkey.IGNORE_REGULAR_EXCLUDES).filter(arch__neq=["src", "nosrc"])
+
+    def show_patches(self) -> Set[Any]:
+        """Ends the exclusions of live patches, but not their version locks. Returns those that either has hidden."""
+        patches = self.query().filter(provides=PATCH)
+        hidden = set(patches) - set(self.sack.query().filter(provides=PATCH))
+        if hidden:
+            self.sack.remove_excludes(patches)
+            self.sack.add_includes(patches)
+            self.base._plugins.run_sack()
+        return hidden
+
+    def find(self, query: Any, ids: List[Json]) -> Dict[Key, List[Any]]:
+        """The packages with each of these ids. Several repositories may have the same one."""
+        found: Dict[Key, List[Any]] = {(one["name"], one["version"], one["architecture"]): [] for one in ids}
+        for package in query.available().filter(name=[key[0] for key in found]):
+            found.get(key_of(package), []).append(package)
+        return found
+
+    def select(self, packages: List[Any]) -> Any:
+        return dnf.selector.Selector(self.sack).set(pkg=packages)
+
+    def list_kernels(self, question: Json) -> Json:
+        """The packages of all kernels, their live patches and advisories, and other vendors' modules."""
+        kernels = self.query().filter(name__glob="kernel*").apply()
+        running = kernels.installed().filter(provides="kernel-uname-r = " + question["running"])
+        core = next((package.name for package in running), question["core"])
+        cores = kernels.filter(name=core)
+        patches = self.query().filter(provides=PATCH)
+        modules = self.find_modules(question["modules"])
+        drivers = [package for package in modules if not package.name.startswith("kernel")]
+        allowed = set(self.sack.query().filter(pkg=[*kernels, *patches, *drivers]))
+
+        def entry(package: Any, releases: Optional[List[str]] = None) -> Json:
+            return describe(package, built=package.buildtime, repository=package.reponame, releases=releases or [], modules=modules.get(package, []),
+                            is_allowed=package in allowed, is_in_updates=package in allowed and package not in self.held_patches)
+
+        named = set(cores) if question["reads_releases"] else set()
+        return {
+            "core": core,
+            "kernels": [entry(package, provided(package, "kernel-uname-r") if package in named else None) for package in kernels],
+            "patches": [entry(package, provided(package, PATCH)) for package in patches],
+            "drivers": [{**entry(package), "fits": self.find_fitting(package, kernels)} for package in drivers],
+            "advisories": [self.describe_advisory(one) for one in cores.union(patches).get_advisory_pkgs(hawkey.LT | hawkey.EQ | hawkey.GT)],
+            "repositories": self.describe_repositories(),
+        }
+
+    def find_modules(self, names: List[str]) -> Dict[Any, List[str]]:
+        """The packages that have one of these kernel modules, each with those that it has."""
+        found: Dict[Any, List[str]] = {}
+        everything = self.query().apply()
+        owners: Dict[str, List[str]] = {}
+        for package in everything.installed().filter(name__glob="*kmod*") if names else []:
+            for path in package.files:
+                if "/lib/modules/" in path and ".ko" in path:
+                    owners.setdefault(os.path.basename(path).split(".ko")[0].replace("-", "_"), []).append(package.name)
+        for name in names:
+            # The kernel writes _ for each - in the name of a module's file.
+            providers = everything.filter(provides=["kmod({}.ko)".format(word) for word in (name, name.replace("_", "-"))])
+            for package in providers.union(everything.filter(name=owners[name])) if name in owners else providers:
+                found.setdefault(package, []).append(name)
+        return found
+
+    @staticmethod
+    def find_fitting(driver: Any, kernels: Any) -> Optional[List[str]]:
+        """The versions of the kernels that have all that the package requires of a kernel. None if it requires nothing."""
+        needs = [need for need in driver.requires if NEEDS_KERNEL.match(str(need))]
+        fitting = [{key_of(package)[1] for package in kernels.filter(provides=need)} for need in needs]
+        return sorted(set.intersection(*fitting)) if fitting else None
+
+    def describe_advisory(self, package: Any) -> Json:
+        advisory = package.get_advisory(self.sack)
+        return describe(package, advisory=advisory.id or "", is_security=advisory.type == hawkey.ADVISORY_SECURITY, severity=advisory.severity or "",
+                        updated=int(advisory.updated.timestamp()), references=[one.id for one in advisory.references if one.id])
+
+    def describe_repositories(self) -> List[Json]:
+        """dnf disables a repository that does not answer, if skip_if_unavailable lets it."""
+        return [{"name": one.id, "answers": one.enabled, "made": one._repo.getMaxTimestamp() if one.enabled else 0,
+                 "checked": int(time.time() - one._repo.getAge()) if one.enabled else 0} for one in self.repositories]
+
+    def list_sources(self, _: Json) -> Json:
+        """The repositories that have a package that is installed here, and those with an advisory about one."""
+        ours = self.query().available().filter(name=[package.name for package in self.query().installed()]).apply()
+        advised = ours.filter(advisory_type=["security", "bugfix", "enhancement", "newpackage"]).apply()
+        names = [one.id for one in self.repositories]
+        return {"with_packages": [name for name in names if ours.filter(reponame=name)],
+                "with_advisories": [name for name in names if advised.filter(reponame=name)],
+                "upgrades": [describe(package, repository=package.reponame) for package in self.sack.query().filter(upgrades_by_priority=True).latest()]}
+
+    def resolve(self, question: Json) -> Json:
+        """What a transaction would change, or why it is impossible."""
+        hide = [package for same in self.find(self.sack.query(), question["hide"]).values() for package in same]
+        hidden = self.sack.query().filter(pkg=hide).apply()
+        self.base.reset(goal=True)
+        self.sack.add_excludes(hidden)
+        try:
+            self.add_jobs(question)
+            self.base.resolve()
+            return self.describe_transaction(question, hidden)
+        except (dnf.exceptions.DepsolveError, dnf.exceptions.MarkingError) as error:
+            return {"arriving": [], "leaving": [], "skipped": [], "problem": str(error)}
+        finally:
+            self.sack.remove_excludes(hidden)
+
+    def add_jobs(self, question: Json) -> None:
+        base = self.base
+        base.conf.best = self.settings[0] and not question["may_skip"]
+        base.conf.install_weak_deps = self.settings[1] and question["upgrade"] != "none"
+        for package in base.add_remote_rpms(question["files"]):
+            base.package_install(package)
+        if question["upgrade"] == "security" and hasattr(base, "add_security_filters"):
+            base.add_security_filters("gte", types=["security"])
+        elif question["upgrade"] == "security":
+            base._update_security_filters = [self.sack.query().upgrades().filter(advisory_type__gte="security")]
+        if question["upgrade"] != "none":
+            base.upgrade_all()
+        for key, same in self.find(self.sack.query(), question["install"]).items():
+            if not same:
+                raise dnf.exceptions.MarkingError("no repository has {}-{}.{}, or a version lock hides it".format(*key))
+            base.goal.install(select=self.select(same))
+        for same in filter(None, self.find(self.sack.query(), question["install_if_possible"]).values()):
+            base.goal.install(select=self.select(same), optional=True)
+
+    def describe_transaction(self, question: Json, hidden: Any) -> Json:
+        transaction = self.base.transaction
+        arriving, leaving = transaction.install_set, transaction.remove_set
+        beside = set(self.query().filter(provides=self.base.conf.installonlypkgs)) if arriving else set()
+        dependencies = {item.pkg for item in transaction if item.action in dnf.transaction.FORWARD_ACTIONS and item.reason in DEPENDENCY}
+        return {
+            "arriving": [describe(one, bytes=one.downloadsize, is_install_only=one in beside, is_dependency=one in dependencies) for one in arriving],
+            "leaving": [describe(package)["id"] for package in leaving],
+            "skipped": [describe(package, reason=self.explain(package, arriving)) for package in self.find_skipped(question, hidden, arriving, leaving)],
+        }
+
+    def find_skipped(self, question: Json, hidden: Any, arriving: Set[Any], leaving: Set[Any]) -> Iterable[Any]:
+        """The newest version of each package that the question is about, unless the transaction has it."""
+        if question["upgrade"] == "none":
+            return []
+        newest = self.query().difference(hidden).filter(upgrades_by_priority=True).latest()
+        keys = {key_of(package) for package in arriving}
+        obsolete = {package.name for package in leaving} - {package.name for package in arriving}
+        skipped = {key_of(package): package for package in newest if key_of(package) not in keys and package.name not in obsolete}.values()
+        if question["upgrade"] == "all":
+            return skipped
+        fixes = self.query().installed().latest().get_advisory_pkgs(hawkey.GT)
+        versions = {package.name: package.evr for package in arriving}
+        names = {fix.name for fix in fixes if fix.get_advisory(self.sack).type == hawkey.ADVISORY_SECURITY
+                 and (fix.name not in versions or self.sack.evr_cmp(versions[fix.name], fix.evr) < 0)}
+        return [package for package in skipped if package.name in names]
+
+    def explain(self, package: Any, arriving: Set[Any]) -> Optional[str]:
+        """Why the solver cannot add the package to the transaction. None if an exclusion or a version lock hides it."""
+        if not self.sack.query().filter(pkg=[package]):
+            return None
+        goal = dnf.goal.Goal(self.sack)
+        for wanted in [package, *(other for other in arriving if other.name != package.name)]:
+            goal.install(wanted)
+        return "" if goal.run(ignore_weak_deps=True) else "; ".join(goal.problem_rules()[0])
+
+    def test(self, _: Json) -> Json:
+        """rpm's own test of the transaction that was resolved last. It changes nothing."""
+        self.base.conf.tsflags = [*self.base.conf.tsflags, "test"]
+        if self.base.transaction:
+            self.base.do_transaction()
+        return {}
+
+    def download(self, question: Json) -> Json:
+        """Checks the signatures as gpgcheck says, and imports no key."""
+        packages = []
+        for key, same in self.find(self.sack.query(flags=hawkey.IGNORE_EXCLUDES), question["packages"]).items():
+            if not same:
+                raise dnf.exceptions.Error("no repository has {}-{}.{} any more".format(*key))
+            packages.append(min(same, key=lambda package: (package.repo.priority, package.repo.cost)))
+        self.base.conf.destdir = question["folder"]
+        for repository in self.repositories:
+            repository.pkgdir = question["folder"]
+        self.base.download_packages(packages)
+        return {"files": [describe(package, name=os.path.basename(package.localPkg()), distrust=self.base.package_signature_check(package)[1])
+                          for package in packages]}
+
+
+def main() -> None:
+    # Plugins print to the standard output.
+    answers = os.fdopen(os.dup(1), "w")
+    os.dup2(2, 1)
+    with dnf.Base() as base:
+        try:
+            view = View(base, sys.argv[1:])
+            for line in sys.stdin:
+                question = json.loads(line)
+                print(json.dumps(getattr(view, question["ask"])(question)), file=answers, flush=True)
+        except (dnf.exceptions.Error, hawkey.Exception, libdnf.error.Error, OSError) as error:
+            print(json.dumps({"error": str(error), "locked_by": getattr(error, "pid", None)}), file=answers, flush=True)
+
+
+if __name__ == "__main__":
+    main()

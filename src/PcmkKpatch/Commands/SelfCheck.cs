@@ -1,0 +1,181 @@
+namespace PcmkKpatch.Commands;
+
+/// <summary>Finds what only this node can check: its kernel, files and services.</summary>
+internal static class SelfCheck
+{
+    // dnf needs seconds, and so does rpm for a changelog. So a process asks them once.
+    private static Fact<DnfSession?>? s_loading;
+    private static Fact<DnfKernels?>? s_metadata;
+    private static RebootView? s_view;
+
+    /// <summary>Has dnf load its metadata while this process does something else.</summary>
+    public static void LoadMetadata(string release) =>
+        s_loading ??= FactReader.Try(() => RebootReader.OpenCache(release));
+
+    /// <summary>Downloads the metadata if dnf has none.</summary>
+    public static void FillMetadata(string release)
+    {
+        if (RebootReader.IsCacheEmpty(ReadMetadata(release).Unknown) && Attempt.Run(Dnf.FillCache) is null)
+            (s_loading, s_metadata) = (null, null);
+    }
+
+    /// <summary>What the answer about a reboot, and the kernel of an update, follow from.</summary>
+    public static RebootView ReadRebootView(NodePorts ports, Policy policy, KernelView running)
+    {
+        var isPatchDue = PatchStates.Check(ports.ChoosePatch(policy, running.Release), running) == PatchState.Due;
+        var offers = FactReader.Try(() => RequireMetadata(running.Release)?.Offers);
+        return s_view ??= RebootReader.Read(running, offers, isPatchDue) with
+        {
+            InstallsPatches = PrepareUpdateCommand.WantsPatch(policy),
+        };
+    }
+
+    /// <param name="ports">This node.</param>
+    /// <param name="policy">The agent's parameters.</param>
+    /// <param name="next">What <see cref="ReadNextView"/> returned.</param>
+    public static IEnumerable<Issue> Find(NodePorts ports, Policy policy, Fact<NextKernelView> next)
+    {
+        var running = FactReader.Try(ports.Kernel.Read);
+        var kernels = new KernelsView
+        {
+            Running = running,
+            Next = ReadNextKernel(ports),
+            Installed = FactReader.Try(InstalledKernels.Read),
+            Offered = FactReader.Try(() => ReadOffers(running, policy)),
+            Supply = running.OrNull() is { } known ? ReadSupply(known.Release) : null,
+            ChooseKernel = () => FactReader.Try(() => ChooseKernel(ports, policy)).OrNull(),
+            IsPatchMissing = IsPatchMissing(ports, policy, running.OrNull()),
+        };
+        var triggers = FactReader.Try(RpmTriggers.Read);
+        var kpatch = new KpatchView
+        {
+            Triggers = triggers,
+            Utility = FactReader.Try(KpatchUtility.Version),
+            Service = FactReader.Try(() => SystemdUnits.Read("kpatch.service")),
+            // With the triggers, "dnf update" is safe.
+            InUpdates = FactReader.Try(() => triggers.IsKnown(out var state, out _) && state == Triggers.Working
+                ? null
+                : FindInUpdates(running.OrNull())),
+        };
+        // Without a boot loader, there is nothing to fix.
+        var hasNextKernel = BootLoader.IsInstalled || policy.Reboot != KernelReboot.No;
+        return KpatchChecks.Check(kpatch, policy)
+            .Concat(FindQuarantined(ports))
+            .Concat(KernelUpdateChecks.Check(kernels, policy.Levels(policy.Drain)))
+            .Concat(KernelUpdateChecks.CheckCves(ReadLastNeed(running.OrNull()), SupportFile.ReadSeverities()))
+            .Concat(running.IsKnown(out var kernel, out _) && hasNextKernel
+                ? NextKernelChecks.Check(kernel.Release, kernels.Offered, next, policy)
+                : [])
+            .Concat(HostChecks.Check(HostReader.Read(), triggers))
+            .Concat(AdminProgram.CheckFiles(policy))
+            .Concat(CheckCibOnDisk());
+    }
+
+    // This only looks, because "check" changes nothing. If the cluster cannot be read, other checks report that.
+    private static IEnumerable<Issue> FindQuarantined(NodePorts ports)
+    {
+        var builds = FactReader.Try(ports.Holds.ReadAll).OrNull()?.OfPatches.Select(one => one.Build).ToList();
+        if (builds is not { Count: > 0 })
+            return [];
+        var found = FactReader.Try(() => string.Join(", ", BootFolder.FindBuilds(builds)));
+        var reason = found.IsKnown(out var files, out var unknown) ? files : unknown;
+        return reason.Length > 0 ? [Catalogue.KpatchQuarantined.With(reason)] : [];
+    }
+
+    // If the CIB cannot be read, other checks report that.
+    private static IEnumerable<Issue> CheckCibOnDisk() =>
+        FactReader.IsTrue(CibOnDisk.IsOutdated) ? [Catalogue.NodeCibOutdated.With()] : [];
+
+    /// <summary>The kernel that the next boot starts, and its live patches. dnf needs seconds for them.</summary>
+    public static Fact<NextKernelView> ReadNextView(NodePorts ports, Policy policy) =>
+        FactReader.Try(() => ReadNextKernel(ports).IsKnown(out var release, out var unknown)
+            ? new NextKernelView(
+                release, SupportFile.Find(release),
+                FactReader.Try(() => ReadOffers(release, ports.Kernel.Read().Release, policy)))
+            : throw new FormatException(unknown));
+
+    /// <summary>
+    /// The kernel that the next boot starts. While a run checks a new kernel, the old one is still the default, but not
+    /// for long.
+    /// </summary>
+    public static Fact<string> ReadNextKernel(NodePorts ports) =>
+        ports.Journal.Read().Run?.NewKernel is { DefaultKernel: DefaultKernel.Old } planned
+            && IsRunning(ports, planned.To)
+            ? Fact.Known(planned.To)
+            : ports.BootLoader.ReadNextKernel();
+
+    private static bool IsRunning(NodePorts ports, string release) =>
+        FactReader.Try(ports.Kernel.Read).OrNull()?.Release == release;
+
+    /// <summary>What would refuse the patch that is due here. Empty if none is.</summary>
+    public static IEnumerable<Issue> FindInPatch(NodePorts ports, Policy policy)
+    {
+        var kernel = ports.Kernel.Read();
+        if (DueWork.Find(reboot: null, ports.ChoosePatch(policy, kernel.Release), kernel) is not [var task])
+            return [];
+        if (task.Unusable is { } unusable)
+            return [unusable];
+        var preflight = new Preflight(ports, policy, ports.Host.Node, ThisHost.Now()) { Kernel = kernel }.For(task);
+        var levels = preflight.Levels;
+        return preflight.Find(Scope.Patch, Stage.Gate).Where(issue => levels.LevelOf(issue) != GateLevel.Off);
+    }
+
+    // With patch=package, the agent installs the patch.
+    private static bool IsPatchMissing(NodePorts ports, Policy policy, KernelView? running) =>
+        running is { } kernel && !Parameters.IsPackage(policy.Patch)
+        && FactReader.Try(() => ports.ChoosePatch(policy, kernel.Release)).OrNull() is PatchChoice.None;
+
+    private static Fact<DnfKernels?> ReadMetadata(string release)
+    {
+        LoadMetadata(release);
+        return s_metadata ??= s_loading!.IsKnown(out var session, out var unknown)
+            ? FactReader.Try(() => RebootReader.ReadCache(session, release))
+            : Fact.Unknown<DnfKernels?>(unknown);
+    }
+
+    private static DnfKernels? RequireMetadata(string release) =>
+        ReadMetadata(release).IsKnown(out var kernels, out var unknown) ? kernels : throw new FormatException(unknown);
+
+    // Old metadata may lack the very kernel.
+    private static UpdateKernel? ChooseKernel(NodePorts ports, Policy policy)
+    {
+        var view = ReadRebootView(ports, policy, ports.Kernel.Read());
+        var today = DateOnly.FromDateTime(DateTime.UtcNow);
+        return view.Offers.OrNull()?.IsCurrent(today) == true ? new KernelChoice(view, today).Choose() : null;
+    }
+
+    private static string? FindInUpdates(KernelView? running) =>
+        running is null ? null : RequireMetadata(running.Release)?.FindPatchInUpdates();
+
+    private static IReadOnlyList<OfferedPatch>? ReadOffers(Fact<KernelView> running, Policy policy)
+    {
+        if (!running.IsKnown(out var kernel, out var reason))
+            throw new ToolFailedException("dnf", null, $"not asked: {reason}");
+        return ReadOffers(kernel.Release, kernel.Release, policy);
+    }
+
+    private static IReadOnlyList<OfferedPatch>? ReadOffers(string release, string running, Policy policy)
+    {
+        if (RequireMetadata(running)?.Offers is not { } offers)
+            return null;
+        // The cached metadata is too old then.
+        if (Packages.LastingProblem(policy.Patch, release) is { } problem)
+            throw new FormatException(problem);
+        var packages = offers.Patches.Where(patch => patch.Kernel == release);
+        return [.. packages.Select(package => new OfferedPatch(package.Name, IsEmpty: package.Module is null))];
+    }
+
+    private static PatchSupply? ReadSupply(string release)
+    {
+        var isEndKnown = SupportFile.ReadEndOfLife().OrNull()?.OfKernel(release) is not null;
+        return ReadMetadata(release).OrNull()?.Offers is { } offers
+            ? new PatchSupply(release, offers, DateOnly.FromDateTime(DateTime.UtcNow), isEndKnown)
+            : null;
+    }
+
+    // To find it again would take "check" several seconds.
+    private static RebootNeed? ReadLastNeed(KernelView? running) =>
+        running is not null && NodeFacts.Read()?.Reboot is { } text
+            ? RebootNeed.Parse(text, running.Release, running.InForce)
+            : null;
+}
