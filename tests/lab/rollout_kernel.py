@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
+import re
 from types import SimpleNamespace
 from typing import Optional
 
 from kernlab import KernLab
 from kernlab.inside import Inside
+from kernlab.modules import KernelModules
 from rollout import Rollout, after_fences
 
 LAST_RUN = "/var/lib/pcmk-kpatch/last.json"
@@ -106,6 +108,14 @@ class KernelRollout(Rollout):
             what = ["--set-parameter", name, "--parameter-value", value] if value else ["--delete-parameter", name]
             self.lab.on(1, ["crm_resource", "--resource", "kpatch", *what], timeout=240)
 
+    def prefer(self, resources: dict) -> None:
+        """resources: node → the resource that runs there whenever it can. Waits until they all do."""
+        constraints = "".join(f'<rsc_location id="{name}-home" rsc="{name}" node="node{index}" score="INFINITY"/>' for index, name in resources.items())
+        self.lab.on(1, ["cibadmin", "--modify", "--allow-create", "--scope", "constraints", "--xml-pipe"],
+                    stdin=f"<constraints>{constraints}</constraints>", timeout=120)
+        self.lab.wait_until("the resources run on their nodes",
+                            lambda: all(self.where(name) == [f"node{index}"] for index, name in resources.items()) and self.lab.idle(), 240)
+
     def install(self, what: str, nodes: Optional[list] = None) -> None:
         """Installs this patch on the nodes, and removes all others."""
         name = self.inside[1].modules.name(what)
@@ -129,3 +139,80 @@ class KernelRollout(Rollout):
         A run that was refused, because the busy cluster was not idle in time, is tried again."""
         return self.lab.wait_until(f"the run on node{index} ended",
                                    lambda: (run := self.last_run(index)) and run["verdict"] != "refused" and run, timeout)
+
+
+class RebootRollout(KernelRollout):
+    """For machines with GRUB, which go from an old kernel to a new one."""
+
+    def __init__(self, lab: KernLab):
+        super().__init__(lab)
+        self.old, self.new = lab.older_kernel, lab.modules.kernel
+
+    def note_beginning(self) -> None:
+        """Only what happens from now on counts."""
+        self.console_before = {index: len(self.lab.console(index)) for index in self.nodes}
+        self.fences_before = len(self.lab.fences())
+
+    def running(self, index: int) -> str:
+        return self.lab.on(index, ["uname", "-r"]).stdout.strip()
+
+    def default(self, index: int) -> str:
+        """The kernel of GRUB's saved entry."""
+        variables = self.lab.on(index, ["grub-editenv", "-", "list"]).stdout
+        return re.search(r"^saved_entry=.*>gnulinux-(.*)-advanced-", variables, re.M).group(1)
+
+    def choose(self, kernel: str) -> None:
+        """Makes a kernel the default on all nodes, as its installation can do."""
+        for index in self.nodes:
+            menu = self.lab.on(index, ["cat", "/boot/grub/grub.cfg"]).stdout
+            disk = re.search(r"'gnulinux-advanced-([^']+)'", menu).group(1)
+            self.lab.on(index, ["grub-set-default", f"gnulinux-advanced-{disk}>gnulinux-{kernel}-advanced-{disk}"])
+
+    def start(self) -> None:
+        """Makes the reboot into the new kernel due on all nodes."""
+        # Without the hold, a node could reboot while one of these commands still runs on it.
+        self.lab.on(1, ["pcmk-kpatch", "hold", "--all"], timeout=120)
+        self.choose(self.new)
+        # The agent may only notice the new default after an hour.
+        for index in self.nodes:
+            self.lab.on(index, ["pcmk-kpatch", "self-check"], timeout=300)
+        self.lab.on(1, ["pcmk-kpatch", "hold", "--clear", "--all"], timeout=120)
+
+    def patch_old_kernel(self, modules: KernelModules) -> None:
+        """Rolls out a live patch for the old kernel, which has none yet."""
+        patch = modules.file("first")
+        self.module = SimpleNamespace(name=modules.name("first"), file_name=patch.name)
+        for index in self.nodes:
+            self.lab.put(index, patch, f"/usr/lib/kpatch/{self.old}/{patch.name}")
+        self.wait_done(1800)
+        assert [self.running(i) for i in self.nodes] == [self.old] * len(self.nodes)
+
+    def start_only(self, index: int) -> None:
+        """All nodes have the new kernel, but only this one may be rebooted."""
+        for other in self.nodes:
+            if other != index:
+                self.lab.on(1, ["pcmk-kpatch", "hold", f"node{other}"], timeout=120)
+        self.start()
+
+    def allow_others(self, index: int) -> None:
+        """After start_only(): the other nodes are due, too. Only the token makes them wait now."""
+        for other in self.nodes:
+            if other != index:
+                self.lab.on(1, ["pcmk-kpatch", "hold", "--clear", f"node{other}"], timeout=120)
+
+    def was_shut_down(self, index: int) -> bool:
+        """True if the node's previous boot ended with a complete shutdown. If sbd resets a node, there is none."""
+        return self.lab.on(index, "journalctl --boot=-1 --no-pager | grep 'Reached target .*Reboot'", check=False, timeout=120).ok
+
+    def wait_console(self, index: int, text: str, timeout: float = 900) -> None:
+        self.lab.wait_until(f"the console shows {text!r}", lambda: text in self.lab.console(index)[self.console_before[index]:], timeout)
+
+    def wait_in_service(self) -> None:
+        self.lab.wait_until("all nodes are back in service",
+                            lambda: self.in_standby() == [] and self.active()["logger"][0] == len(self.nodes), 900)
+
+    def is_done(self) -> bool:
+        return all(self.running(i) == self.new and self.patched(i) for i in self.nodes) and self.token() == "free"
+
+    def fenced(self) -> list:
+        return [fence["target"] for fence in self.lab.fences()[self.fences_before:]]
