@@ -9,8 +9,11 @@ internal record DnfQuestion(string Ask);
 /// <param name="Running">The release of the running kernel.</param>
 /// <param name="Core">The name of its package, if none says that it has it.</param>
 /// <param name="Modules">The kernel modules that are loaded.</param>
-/// <param name="ReadsReleases">Also read what these packages provide. That is slow with RHEL's.</param>
-internal sealed record ListQuestion(string Running, string Core, IReadOnlyList<string> Modules, bool ReadsReleases)
+/// <param name="Since">
+/// The oldest version of the other parts of a kernel that matters. If the release does not tell that, it is null, and
+/// the releases are read from what the packages provide.
+/// </param>
+internal sealed record ListQuestion(string Running, string Core, IReadOnlyList<string> Modules, string? Since)
     : DnfQuestion("list_kernels");
 
 /// <summary>Which updates a transaction has.</summary>
@@ -81,7 +84,7 @@ internal sealed record DnfAdvisory(
 internal sealed record DnfRepository(string Name, bool Answers, long Made, long Checked);
 
 /// <param name="Core">The package that has the kernels of the running kind.</param>
-/// <param name="Kernels">Every version of every package whose name begins with "kernel".</param>
+/// <param name="Kernels">The packages whose names begin with "kernel".</param>
 /// <param name="Patches">Every version of every package with live patches.</param>
 /// <param name="Drivers">Every version of the other packages that have a loaded module.</param>
 /// <param name="Advisories">Those about the kernels of the running kind, and about live patches.</param>

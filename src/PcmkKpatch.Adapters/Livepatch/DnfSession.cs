@@ -64,8 +64,8 @@ internal sealed class DnfSession : IDisposable
     public DnfKernels ListKernels(string running)
     {
         var package = new KernelPackage(running);
-        var modules = new KernelModules().ReadLoaded();
-        var question = new ListQuestion(running, package.Name, modules, ReadsReleases: !package.IsNamedLikeRelease);
+        var since = package.IsNamedLikeRelease ? KernelRelease.BaseOf(running) : null;
+        var question = new ListQuestion(running, package.Name, new KernelModules().ReadLoaded(), since);
         return new DnfKernels(running, Ask(question, DnfJson.Default.DnfList));
     }
 

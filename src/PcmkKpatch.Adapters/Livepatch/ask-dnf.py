@@ -95,7 +95,10 @@ class View:
         core = next((package.name for package in running), question["core"])
         cores = kernels.filter(name=core)
         patches = self.query().filter(provides=PATCH)
-        modules = self.find_modules(question["modules"])
+        # The repositories keep thousands of packages of older minor releases.
+        if question["since"]:
+            kernels = kernels.filter(evr__gte=question["since"]).union(cores)
+        modules = self.find_modules(question["modules"], kernels)
         drivers = [package for package in modules if not package.name.startswith("kernel")]
         allowed = set(self.sack.query().filter(pkg=[*kernels, *patches, *drivers]))
 
@@ -103,20 +106,22 @@ class View:
             return describe(package, built=package.buildtime, repository=package.reponame, releases=releases or [], modules=modules.get(package, []),
                             is_allowed=package in allowed, is_in_updates=package in allowed and package not in self.held_patches)
 
-        named = set(cores) if question["reads_releases"] else set()
+        # Each package finds the advisories of all its versions.
+        advised = self.query().filter(pkg=list({(one.name, one.arch): one for one in cores.union(patches)}.values()))
+        named = set() if question["since"] else set(cores)
         return {
             "core": core,
             "kernels": [entry(package, provided(package, "kernel-uname-r") if package in named else None) for package in kernels],
             "patches": [entry(package, provided(package, PATCH)) for package in patches],
             "drivers": [{**entry(package), "fits": self.find_fitting(package, kernels)} for package in drivers],
-            "advisories": [self.describe_advisory(one) for one in cores.union(patches).get_advisory_pkgs(hawkey.LT | hawkey.EQ | hawkey.GT)],
+            "advisories": [self.describe_advisory(one) for one in advised.get_advisory_pkgs(hawkey.LT | hawkey.EQ | hawkey.GT)],
             "repositories": self.describe_repositories(),
         }
 
-    def find_modules(self, names: List[str]) -> Dict[Any, List[str]]:
+    def find_modules(self, names: List[str], kernels: Any) -> Dict[Any, List[str]]:
         """The packages that have one of these kernel modules, each with those that it has."""
         found: Dict[Any, List[str]] = {}
-        everything = self.query().apply()
+        everything = self.query().difference(self.query().filter(name__glob="kernel*")).union(kernels).apply()
         owners: Dict[str, List[str]] = {}
         for package in everything.installed().filter(name__glob="*kmod*") if names else []:
             for path in package.files:
@@ -263,3 +268,5 @@ def main() -> None:
 
 if __name__ == "__main__":
     main()
+    # Python would need a tenth of a second to free its memory.
+    os._exit(0)

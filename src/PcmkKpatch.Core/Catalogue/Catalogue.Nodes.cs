@@ -137,7 +137,7 @@ public static partial class Catalogue
     public static readonly IssueKind KernelNoPatches = new(
         "kernel.no-patches",
         "no package contains live patches for {kernel}",
-        "update all nodes; that refreshes dnf's metadata, and chooses the newest kernel with live patches")
+        "update all nodes; that refreshes dnf's metadata, and prefers a kernel with live patches")
     { Command = UpdateCommand, Severity = Severity.Warning };
 
     public static readonly IssueKind KernelOnlyEmptyPatch = new(

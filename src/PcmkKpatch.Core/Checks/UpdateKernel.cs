@@ -126,12 +126,12 @@ public sealed class KernelChoice
         return open;
     }
 
-    // Without any advisory, no kernel could ever follow a live patch. But a live patch is made from the kernel's fix.
+    // Without any advisory, no kernel could ever follow a live patch. But a live patch is made from a kernel's fix.
     private bool HasFixesOfPatch(string release)
     {
         var made = _offers.FindPatches(Running, _view.Running.NamesInForce).Max(package => (DateOnly?)package.Built);
         return !IsNamed(release) && KernelRelease.IsNewer(release, than: Running)
-            && _kernels.Find(kernel => kernel.Release == release)?.Built > made;
+            && _kernels.Find(kernel => kernel.Release == release)?.Built >= made;
     }
 
     private bool IsNamed(string release) => _fixes.Exists(fix => fix.Kernel == release);

@@ -89,7 +89,8 @@ public sealed class KernelRelease
         return (order != 0 ? order : Compare(ours is [_, var a] ? a : "", theirs is [_, var b] ? b : "")) > 0;
     }
 
-    private static string BaseOf(string release) =>
+    /// <summary>What all kernels of its minor release begin with: 4.18.0-513.</summary>
+    public static string BaseOf(string release) =>
         release.Split('-', 2) is [var version, var build] ? $"{version}-{build.Split('.')[0]}" : release;
 
     // rpmvercmp(): runs of digits and of letters are compared in turn. Digits are newer than letters, and both are
