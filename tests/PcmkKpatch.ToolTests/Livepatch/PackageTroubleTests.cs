@@ -20,16 +20,12 @@ internal sealed class PackageTroubleTests
             using var other = Process.Start(new ProcessStartInfo("sleep", "1000"))!;
             try
             {
-                foreach (var (file, words) in (ReadOnlySpan<(string, string)>)
-                        [
-                            ("/var/cache/dnf/metadata_lock.pid", "dnf install"),
-                            ("/var/lib/dnf/rpmdb_lock.pid", "dnf install"),
-                        ])
+                foreach (var file in (string[])["/var/cache/dnf/metadata_lock.pid", "/var/lib/dnf/rpmdb_lock.pid"])
                 {
                     File.WriteAllText(file, other.Id.ToString());
                     Assert.That(
                         node.Packages.Install(module.Package!),
-                        Does.Contain($"{words}: exit code 200: locked by sleep (process {other.Id})"));
+                        Does.EndWith($": locked by sleep (process {other.Id})"));
                     Assert.That(PackageNode.Has(Ten), Is.False);
                     File.Delete(file);
                 }
@@ -93,7 +89,7 @@ internal sealed class PackageTroubleTests
         node.LoseFile(Ten);
         node.Uptime += TimeSpan.FromMinutes(11);
         Assert.That(node.Packages.Find(Rpms.Kernel), Is.EqualTo(nine));
-        Assert.That(Packages.Problem(Rpms.Kernel), Does.StartWith("dnf install: "));
+        Assert.That(Packages.Problem(Rpms.Kernel), Does.Contain("Cannot download"));
         node.LoseRepository();
         Assert.That(node.Packages.Install(Rpms.NameOf(Nine)), Is.Null);
     });

@@ -130,7 +130,7 @@ internal sealed class PackagesTests
         {
             var refusal = Refused(node.Packages.Find(Rpms.Kernel));
             Assert.That(refusal.Id, Is.EqualTo("patch.not-alone"));
-            Assert.That(refusal.Why, Does.Contain("installing dependencies patch-tools"));
+            Assert.That(refusal.Why, Does.Contain("patch-tools 1-1 (new)"));
             Assert.That(PackageNode.Fetched(), Is.Empty);
         });
 
@@ -149,7 +149,7 @@ internal sealed class PackagesTests
     {
         var refusal = Refused(node.Packages.Find(Rpms.Kernel));
         Assert.That(refusal.Id, Is.EqualTo("patch.not-alone"));
-        Assert.That(refusal.Why, Does.Contain("replacing old-patches"));
+        Assert.That(refusal.Why, Does.Contain("old-patches 1-1 (removed)"));
     });
 
     [Test]
