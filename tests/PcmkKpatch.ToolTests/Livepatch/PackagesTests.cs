@@ -2,7 +2,7 @@ using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Livepatch;
 
-/// <summary>patch=package against the real dnf and rpm, with a repository on the disk.</summary>
+/// <summary>patch=package against the real dnf and rpm, with a repository over HTTP.</summary>
 [Category("Long")]
 [Parallelizable(ParallelScope.All)]
 internal sealed class PackagesTests
@@ -209,7 +209,7 @@ internal sealed class PackagesTests
     });
 
     // "dnf -y" would import the key that the repository names.
-    [TestCase(false, "you do not have any GPG public keys")]
+    [TestCase(false, "is not installed")]
     [TestCase(true, "GPG check FAILED")]
     public void a_package_with_an_unknown_key_is_refused(bool hasOtherKey, string words) => PackageNode.Run(
         [], [Ten], node =>
@@ -228,13 +228,12 @@ internal sealed class PackagesTests
     });
 
     [Test]
-    public void a_signed_package_is_refused_without_a_key() => PackageNode.Run([], [Ten], node =>
+    public void an_unsigned_package_is_refused_without_a_key() => PackageNode.Run([], [Ten], node =>
         {
             node.Configure("gpgcheck=1");
             Assert.That(
                 Refused(node.Packages.Find(Rpms.Kernel)),
-                Has.Property("Id").EqualTo("patch.transaction").And.Property("Why")
-                    .Contains("you do not have any GPG public keys"));
+                Has.Property("Id").EqualTo("patch.signature").And.Property("Why").Contains("is not signed"));
             Assert.That(PackageNode.Fetched(), Does.Not.Contain(Path.GetFileName(Ten)));
         });
 
@@ -246,7 +245,7 @@ internal sealed class PackagesTests
         PackageNode.Install(Rpms.Other("old-patches"));
         Assert.That(
             node.Packages.Install(module.Package!),
-            Does.StartWith("it would no longer be installed alone: replacing old-patches"));
+            Does.StartWith("it would no longer be installed alone: old-patches"));
         Assert.That((PackageNode.Has(Rpms.Other("old-patches")), File.Exists(module.Path)), Is.EqualTo((true, false)));
     });
 
