@@ -72,9 +72,10 @@ internal sealed class PackagesTests
         Assert.That(PackageNode.ReadCache()!.FindPatchInUpdates(), Is.EqualTo(package));
     });
 
+    // Its scriptlets run. test_triggers.py shows that the triggers of our RPM keep them from loading the patch.
     [TestCase(false)]
     [TestCase(true)]
-    public void the_command_that_check_shows_installs_the_newest_patch_and_loads_nothing(bool hasOlder) =>
+    public void the_command_that_check_shows_installs_the_newest_patch_although_it_is_excluded(bool hasOlder) =>
         PackageNode.Run(hasOlder ? [Nine] : [], [Nine, Ten], node =>
         {
             node.Configure("gpgcheck=0\nexcludepkgs=kpatch-patch*");
@@ -84,7 +85,7 @@ internal sealed class PackagesTests
             var answer = Shell.Script(command);
             Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
             Assert.That((PackageNode.Has(Nine), PackageNode.Has(Ten)), Is.EqualTo((false, true)));
-            Assert.That(PackageNode.Scriptlets(), Is.Empty);
+            Assert.That(PackageNode.Scriptlets(), Does.Contain("posttrans"));
         });
 
     // Proves that the tests about scriptlets can fail.
