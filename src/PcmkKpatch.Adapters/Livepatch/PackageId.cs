@@ -11,14 +11,14 @@ internal sealed record PackageId(string Name, string Epoch, string Version, stri
     /// <summary>The same as rpm and dnf list it.</summary>
     public InstalledPackage Package => new(Name, $"{(Epoch == "0" ? "" : Epoch + ":")}{Version}-{Release}", Arch);
 
-    /// <exception cref="FormatException">rpm does not allow that name or version.</exception>
+    /// <exception cref="ToolFailedException">rpm does not allow that name or version.</exception>
     public static PackageId Of(InstalledPackage package)
     {
         // A repository's list is not signed as its packages are, and this text becomes an argument and a file name.
         var text = $"{package.Name}-{package.Version}.{package.Architecture}";
         return InstalledPackage.IsName(text)
             ? Parse(text)
-            : throw new FormatException($"this is an invalid package name: {PlainText.Clean(text, 100)}");
+            : throw new ToolFailedException("dnf", null, $"invalid package name: {PlainText.Clean(text, 100)}");
     }
 
     /// <summary>Parses the text of a package.</summary>

@@ -42,8 +42,10 @@ internal sealed class DnfUpdate
         _kernels = dnf.ListKernels(running.Release);
         var view = RebootReader.Read(running, Fact.Known<KernelOffers?>(_kernels.Offers), isPatchDue: false);
         // Without your lists, the kernel might be the wrong one.
-        if ((view.Severities.Unknown ?? view.EndOfLife.Unknown) is { } unreadable)
-            throw new FormatException(unreadable);
+        if (view.Severities.Unknown is { } ofSeverities)
+            throw new UpdateRefusedException(Catalogue.CveSeveritiesUnknown.With(ofSeverities));
+        if (view.EndOfLife.Unknown is { } ofDates)
+            throw new UpdateRefusedException(Catalogue.EndOfLifeUnknown.With(ofDates));
         Choice = new KernelChoice(view with { InstallsPatches = withPatch }, DateOnly.FromDateTime(DateTime.UtcNow));
     }
 

@@ -40,9 +40,11 @@ internal sealed class PackageTroubleTests
         });
 
     [Test]
-    public void in_image_mode_no_package_is_chosen() => PackageNode.Run([], [Ten], node =>
+    public void in_image_mode_no_package_is_chosen(
+        [Values("mount -o remount,bind,ro /usr", "touch /run/ostree-booted")] string sign) =>
+        PackageNode.Run([], [Ten], node =>
     {
-        Assert.That(Shell.Run("mount", ["-o", "remount,bind,ro", "/usr"]).ExitCode, Is.Zero);
+        Assert.That(Shell.Script(sign).ExitCode, Is.Zero);
         Assert.That(
             (node.Packages.Find(Rpms.Kernel) as PatchChoice.Unusable)?.Why.Why, Does.Contain("/usr is read-only"));
     });

@@ -82,6 +82,10 @@ internal sealed class KernelUpdateTests
 
             node.Advise(ofLatest, (Rpms.PatchFor(Next, 1), "Critical", "CVE-2026-1001"));
             Assert.That(Offer().Kernel.Release, Is.EqualTo(ReleaseOf(Next)));
+
+            Directory.CreateDirectory(Path.GetDirectoryName(CveSeverities.File)!);
+            File.WriteAllText(CveSeverities.File, "CVE-2026-1001 perhaps\n");
+            Assert.That(FindRefusal(), Does.Contain("(cve-severities.unknown)"));
         });
 
     [Test]
