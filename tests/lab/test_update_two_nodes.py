@@ -76,7 +76,7 @@ def test_security_has_nothing_to_do_if_all_fixes_are_installed(updates):
 
     result = updates.request("--security", "--yes")
 
-    assert result.ok and "drained" not in result.stdout
+    assert result.ok and "interruptions" not in result.stdout
     updates.wait_done()
     assert updates.boots() == boots and updates.versions("app") == ["2", "2"]
 
