@@ -9,15 +9,18 @@ namespace PcmkKpatch.Updates;
 internal static class TransactionScript
 {
     private const int MostErrors = 3;
-    private const string EraseWhatIsLeft = "for p; do ! rpm --query --quiet $p || rpm -e --nodeps $p || exit; done";
 
     /// <summary>The scriptlets of a live patch would have it loaded at the next boot, without a probation.</summary>
-    public static IEnumerable<string[]> ToInstall(PreparedUpdate prepared)
+    public static IEnumerable<string> ToInstall(PreparedUpdate prepared)
     {
         var isPatch = prepared.ListArriving().ToLookup(package => Rpm.IsLivePatch(package.Name), DownloadFolder.PathOf);
         string[] install = ["dnf", .. Dnf.FromFiles, "--setopt=exit_on_lock=False"];
-        return Commands(
-            (install, isPatch[false]), ([.. install, Dnf.WithoutScriptlets], isPatch[true]), ToMark(prepared));
+        return
+        [
+            .. ForAll(install, isPatch[false]),
+            .. ForAll([.. install, Dnf.WithoutScriptlets], isPatch[true]),
+            .. ToMark(prepared),
+        ];
     }
 
     /// <summary>
@@ -25,43 +28,48 @@ internal static class TransactionScript
     /// --duplicates" also removes what needs the old ones. rpm installs each file again, runs its scriptlets, and
     /// removes the old version. The dependencies were tested for all files together.
     /// </summary>
-    public static IEnumerable<string[]> ToRepair(PreparedUpdate prepared)
+    public static IEnumerable<string> ToRepair(PreparedUpdate prepared)
     {
         string[] again = ["--replacepkgs", "--replacefiles", "--nodeps"];
         var installed = Rpm.ReadInstalled().ToLookup(package => (package.Name, package.Architecture));
         // A kernel replaces none of its other versions.
-        bool IsBeside(PackageChange change) => change.From is null
+        bool IsBeside(PackageChange change) => change.From is null && !Rpm.IsLivePatch(change.Name)
             && installed[(change.Name, change.Architecture)].Any(other => other.Version != change.To);
-        IEnumerable<string> Find(Func<PackageChange, bool> isMeant) => prepared.Changes
-            .Where(change => change.New is not null && isMeant(change)).Select(one => DownloadFolder.PathOf(one.New!));
-        var leaving = prepared.Changes.Where(change => change.To is null).Select(change => Spell(change.Old!));
-        return Commands(
-            (["rpm", "--upgrade", .. again], Find(change => !Rpm.IsLivePatch(change.Name) && !IsBeside(change))),
-            (["sh", "-c", EraseWhatIsLeft, "sh"], leaving),
-            (["rpm", "--install", .. again], Find(change => !Rpm.IsLivePatch(change.Name) && IsBeside(change))),
-            (["rpm", "--upgrade", "--noscripts", .. again], Find(change => Rpm.IsLivePatch(change.Name))),
-            ToMark(prepared));
+        var files = prepared.Changes.Where(change => change.New is not null).ToLookup(
+            change => (IsPatch: Rpm.IsLivePatch(change.Name), IsBeside: IsBeside(change)),
+            change => DownloadFolder.PathOf(change.New!));
+        var leaving = prepared.Changes.Where(change => change.To is null).Select(change => Quote(Spell(change.Old!)));
+        return
+        [
+            .. ForAll(["rpm", "--upgrade", .. again], files[(IsPatch: false, IsBeside: false)]),
+            .. leaving.Select(old => $"{{ ! rpm --query --quiet {old} || rpm --erase --nodeps {old}; }}"),
+            .. ForAll(["rpm", "--install", .. again], files[(IsPatch: false, IsBeside: true)]),
+            .. ForAll(["rpm", "--upgrade", "--noscripts", .. again], files[(IsPatch: true, IsBeside: false)]),
+            .. ToMark(prepared),
+        ];
     }
 
     /// <summary>Downloads the files again that are gone or damaged.</summary>
-    public static string[] ToFetch(PreparedUpdate prepared) =>
-        [Path.Combine(AppContext.BaseDirectory, "pcmk-kpatch"), "prepare-update", prepared.Id];
+    public static string ToFetch(PreparedUpdate prepared) =>
+        Command([Path.Combine(AppContext.BaseDirectory, "pcmk-kpatch"), "prepare-update", prepared.Id]);
 
-    public static IEnumerable<string[]> ToCall(HookCall call) =>
-        [["export", .. call.Variables.Select(pair => $"{pair.Key}={pair.Value}")], [call.Program, call.Argument]];
+    public static IEnumerable<string> ToCall(HookCall call) =>
+    [
+        Command(["export", .. call.Variables.Select(pair => $"{pair.Key}={pair.Value}")]),
+        Command([call.Program, call.Argument]),
+    ];
 
     /// <summary>The log exists before the first change, and the exit code only after all are on the disk.</summary>
-    public static string Text(UpdateFolder folder, string attempt, IEnumerable<string[]> commands)
+    public static string Text(UpdateFolder folder, string attempt, IEnumerable<string> commands)
     {
         var (log, exitCode) = (Quote(folder.LogOf(attempt)), Quote(folder.ExitCodeOf(attempt)));
-        var lines = commands.Select(command => string.Join(" \\\n    ", command.Select(Quote))).DefaultIfEmpty("true");
         return $"""
             # Written by pcmk-kpatch for pcmk-kpatch-update.service. It only runs once.
             export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
             set -o noclobber
             exec >{log} 2>&1 </dev/null
             sync --file-system {log} || exit
-            {string.Join(" &&\n", lines)}
+            {string.Join(" &&\n", commands.DefaultIfEmpty("true"))}
             code=$?
             sync --file-system / /boot /etc /usr /var /var/lib/rpm
             echo $code >{exitCode}
@@ -104,14 +112,16 @@ internal static class TransactionScript
     }
 
     // dnf takes each file for a package that you have asked for, and would never remove it by itself.
-    private static (string[], IEnumerable<string>) ToMark(PreparedUpdate prepared) =>
-        (["sh", "-c", "dnf \"$@\" || true", "sh", "mark", "remove", .. Dnf.Offline],
-            prepared.Dependencies.Select(Spell));
+    private static IEnumerable<string> ToMark(PreparedUpdate prepared) =>
+        ForAll(["dnf", "mark", "remove", .. Dnf.Offline], prepared.Dependencies.Select(Spell))
+            .Select(command => $"{{ {command} || true; }}");
 
     private static string Spell(InstalledPackage package) => PackageId.Of(package).ToString();
 
-    private static IEnumerable<string[]> Commands(params (string[] Start, IEnumerable<string> Files)[] commands) =>
-        commands.Where(one => one.Files.Any()).Select(one => (string[])[.. one.Start, .. one.Files]);
+    private static string[] ForAll(string[] start, IEnumerable<string> packages) =>
+        packages.Any() ? [Command([.. start, .. packages])] : [];
+
+    private static string Command(string[] words) => string.Join(" \\\n    ", words.Select(Quote));
 
     private static string Quote(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

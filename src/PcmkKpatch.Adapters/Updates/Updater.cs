@@ -60,7 +60,7 @@ internal sealed class Updater(IKernel kernel) : IUpdater
         Start(attempt, TransactionScript.ToCall(call));
     }
 
-    private void Start(string attempt, IEnumerable<string[]> commands)
+    private void Start(string attempt, IEnumerable<string> commands)
     {
         var script = TransactionScript.Text(_folder, attempt, commands);
         Files.WriteDurably(Paths.Transaction, Encoding.UTF8.GetBytes(script));
