@@ -287,9 +287,13 @@ def test_every_command_was_tried_or_is_on_the_list(typist):
     assert typist.all(".*") == [], "run these commands in a test above, or add them to a list with the reason"
 
 
+def words_of(source: str) -> str:
+    """Without quotes and brackets, because a test may write a command as a list."""
+    return " ".join(re.sub(r"[\"',\[\]]+", " ", source).split())
+
+
 def test_the_lists_have_nothing_that_no_document_has(typist):
     assert [text for text in ELSEWHERE if text not in typist.written] == []
     assert [pattern for pattern in NOT_HERE if not any(re.fullmatch(pattern, text) for text in typist.written)] == []
     for file, command in ELSEWHERE.values():
-        source = " ".join(re.sub(r"[\"',\[\]]+", " ", (Path(__file__).parent / file).read_text()).split())
-        assert f" {command}" in source, f"{file} does not run: {command}"
+        assert words_of(command) in words_of((Path(__file__).parent / file).read_text()), f"{file} does not run: {command}"
