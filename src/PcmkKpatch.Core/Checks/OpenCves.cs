@@ -28,12 +28,14 @@ internal sealed class OpenCves
             .. evidence.Fixes.OrderByDescending(advisory => advisory.Severity).ThenBy(advisory => advisory.Date)
                 .Select(advisory => (advisory, advisory.Cves.Where(cve => !closed.Contains(cve)).ToList())),
         ];
-        var rated = _advisories.SelectMany(one => one.Open.Select(cve => (Id: cve, Rank: Rank(cve, one.Advisory))));
-        Ids = [.. rated.OrderByDescending(cve => cve.Rank).Select(cve => cve.Id).Distinct()];
     }
 
     /// <summary>All of them, the most severe ones first.</summary>
-    public IReadOnlyList<string> Ids { get; }
+    public IReadOnlyList<string> Ids => field ??=
+    [
+        .. _advisories.SelectMany(one => one.Open.Select(cve => (Id: cve, Rank: Rank(cve, one.Advisory))))
+            .OrderByDescending(cve => cve.Rank).Select(cve => cve.Id).Distinct(),
+    ];
 
     /// <summary>What is certainly open, and important or critical.</summary>
     public IReadOnlyList<SevereCve> FindSevere() =>

@@ -46,19 +46,31 @@ public sealed class KernelChoice
     /// <param name="others">The kernels of the other nodes. If possible, they can change to it, too.</param>
     public UpdateKernel Choose(bool isSecurityOnly = false, IEnumerable<string>? others = null)
     {
-        List<string> releases = [Running, .. _kernels.Select(kernel => kernel.Release).Where(MayFollow)];
-        var rated = releases.Select(release => Rate(release, isSecurityOnly)).ToList();
-        var possible = rated.FindAll(one => one.WhyNot is null);
-        foreach (var other in (others ?? []).Distinct().Where(other => other != Running))
+        var newestFirst = _kernels.Select(kernel => kernel.Release).Where(MayFollow).Append(Running)
+            .OrderDescending(KernelRelease.Order).Select(release => new Rating(this, release)).ToList();
+        string? FindWhyNot(Rating one) => one.Release == Running
+            ? null
+            : this.FindWhyNot(one.Release, () => one.Open) ?? (isSecurityOnly ? FindWhyNoFix(one.Release) : null);
+        List<string> ofOthers = [.. (others ?? []).Distinct().Where(other => other != Running)];
+        bool IsPossible(Rating one) => FindWhyNot(one) is null;
+        bool SuitsAll(Rating one) => IsPossible(one) && ofOthers.TrueForAll(other => CanFollow(one, other));
+        Func<Rating, bool> suits = newestFirst.Exists(SuitsAll) ? SuitsAll : IsPossible;
+
+        // A repository has hundreds of kernels, so only those are rated that can still be better.
+        var best = newestFirst.First(suits);
+        foreach (var other in newestFirst.TakeWhile(_ => best is not { Open.Count: 0, WhyNoPatches: null }))
         {
-            if (possible.FindAll(one => CanFollow(one, other)) is { Count: > 0 } suiting)
-                possible = suiting;
+            var mayBeBetter = best.Open.Count > 0 || other.WhyNoPatches is null;
+            if (mayBeBetter && suits(other) && other.Merit.CompareTo(best.Merit) > 0)
+                best = other;
         }
 
-        var merit = possible.Max(one => one.Merit);
-        var (best, newest) = (FindNewest(possible.Where(one => one.Merit == merit)), FindNewest(rated));
-        var leftOut = newest == best ? default((string, string)?) : (newest.Release, ExplainLoss(newest, best));
-        return new UpdateKernel(best.Release, ExplainWin(best, possible, isNewest: newest == best), leftOut);
+        var newest = newestFirst[0];
+        var withPatches = newestFirst.Find(one => one.WhyNoPatches is null && suits(one));
+        return new UpdateKernel(
+            best.Release,
+            ExplainWin(best, withPatches, isNewest: newest == best),
+            newest == best ? null : (newest.Release, FindWhyNot(newest) ?? ExplainLoss(newest, best)));
     }
 
     /// <summary>Why this node must not change to that kernel. Null if it may.</summary>
@@ -66,15 +78,15 @@ public sealed class KernelChoice
     /// <param name="patch">The name of the live patch that it would get. Null if there is none.</param>
     public string? FindWhyNot(string release, string? patch) => release == Running
         ? null
-        : FindWhyNot(release, FindOpen(release, _offers.FindPatchCves(release, patch is null ? [] : [patch])));
+        : FindWhyNot(release, () => FindOpen(release, _offers.FindPatchCves(release, patch is null ? [] : [patch])));
 
-    private string? FindWhyNot(string release, Dictionary<string, CveSeverity> open)
+    private string? FindWhyNot(string release, Func<Dictionary<string, CveSeverity>> findOpen)
     {
         if (_offers.Obstacles.GetValueOrDefault(release) is { } obstacle)
             return obstacle;
         if (!KernelRelease.IsNewer(release, than: Running) && FindWhyNoWayBack(Running, release) is { } why)
             return why;
-        return open.Keys.Except(_openNow.Keys).ToList() is { Count: > 0 } reopened
+        return findOpen().Keys.Except(_openNow.Keys).ToList() is { Count: > 0 } reopened
             ? $"it would open {Name(reopened)} again"
             : null;
     }
@@ -97,16 +109,16 @@ public sealed class KernelChoice
             : null;
     }
 
-    private Rating Rate(string release, bool isSecurityOnly)
+    private string? FindWhyNoFix(string release) => _fixes.Exists(fix => fix.IsSecurity
+        && KernelRelease.IsNewer(fix.Kernel, than: Running) && !KernelRelease.IsNewer(fix.Kernel, than: release))
+        ? null
+        : "it is no security update";
+
+    private Dictionary<string, CveSeverity> FindOpenAfterUpdate(string release)
     {
         var patch = _view.InstallsPatches ? _offers.FindPatch(release)?.Module : null;
         var patched = _offers.FindPatchCves(release, patch is null ? [] : [patch]);
-        var open = FindOpen(release, release == Running ? [.. patched, .. _view.Patched] : patched);
-        var whyNot = release == Running ? null : FindWhyNot(release, open);
-        if (isSecurityOnly && release != Running && !_fixes.Exists(fix => fix.IsSecurity
-            && KernelRelease.IsNewer(fix.Kernel, than: Running) && !KernelRelease.IsNewer(fix.Kernel, than: release)))
-            whyNot ??= "it is no security update";
-        return new Rating(release, open, FindWhyNoPatches(release), whyNot);
+        return FindOpen(release, release == Running ? [.. patched, .. _view.Patched] : patched);
     }
 
     private Dictionary<string, CveSeverity> FindOpen(string release, IReadOnlyList<string> patched)
@@ -147,14 +159,13 @@ public sealed class KernelChoice
         };
     }
 
-    private static string ExplainWin(Rating best, List<Rating> possible, bool isNewest)
+    private static string ExplainWin(Rating best, Rating? withPatches, bool isNewest)
     {
-        var withPatches = possible.FindAll(one => one.WhyNoPatches is null);
         var why = best.WhyNoPatches switch
         {
             null when isNewest => "it is the newest kernel, and gets live patches",
             null => "it is the newest suitable kernel that gets live patches",
-            _ when withPatches.MaxBy(one => one.Merit) is { } other =>
+            _ when withPatches is { } other =>
                 $"{best.WhyNoPatches}, but it closes {Name(other.Open.Keys.Except(best.Open.Keys))}, and "
                 + $"{other.Release} with its live patch does not",
             _ => $"{best.WhyNoPatches}, and no other suitable kernel gets any",
@@ -164,8 +175,6 @@ public sealed class KernelChoice
 
     private string ExplainLoss(Rating loser, Rating best)
     {
-        if (loser.WhyNot is { } why)
-            return why;
         if (loser.Open.Keys.Except(best.Open.Keys).ToList() is { Count: > 0 } open)
             return $"it would leave {Name(open)} open";
         return loser.WhyNoPatches + (IsNamed(loser.Release) ? "" : ". No advisory says what it fixes");
@@ -178,14 +187,18 @@ public sealed class KernelChoice
         return string.Join(", ", all.Take(MostNamed)) + more;
     }
 
-    private static Rating FindNewest(IEnumerable<Rating> all) =>
-        all.Aggregate((newest, next) => KernelRelease.IsNewer(next.Release, than: newest.Release) ? next : newest);
-
-    private sealed record Rating(
-        string Release, Dictionary<string, CveSeverity> Open, string? WhyNoPatches, string? WhyNot)
+    private sealed class Rating(KernelChoice choice, string release)
     {
+        private readonly Lazy<string?> _whyNoPatches = new(() => choice.FindWhyNoPatches(release));
+
+        public string Release => release;
+
+        public Dictionary<string, CveSeverity> Open => field ??= choice.FindOpenAfterUpdate(release);
+
+        public string? WhyNoPatches => _whyNoPatches.Value;
+
         /// <summary>The higher, the better.</summary>
-        public (int, int, bool) Merit { get; } =
+        public (int, int, bool) Merit =>
             (-Open.Values.Count(severity => severity == CveSeverity.Critical), -Open.Count, WhyNoPatches is null);
     }
 }

@@ -11,6 +11,10 @@ public sealed class KernelRelease
 
     private KernelRelease(string text, string rest) => (_text, Rest) = (text, rest);
 
+    /// <summary>Sorts releases of one kind, the oldest first.</summary>
+    public static IComparer<string> Order { get; } =
+        Comparer<string>.Create((one, other) => IsNewer(one, than: other).CompareTo(IsNewer(other, than: one)));
+
     /// <summary>What follows the numbers: ".el9_3.x86_64", "-amd64".</summary>
     public string Rest { get; }
 
@@ -69,7 +73,7 @@ public sealed class KernelRelease
     /// </summary>
     public static bool IsNewer(string release, string than) =>
         Parse(release) is { } candidate && Parse(than) is { } other
-        && candidate.Kind == other.Kind && candidate.IsNewerThan(other);
+        && candidate.IsNewerThan(other) && (candidate.Rest == other.Rest || candidate.Kind == other.Kind);
 
     /// <summary>
     /// The first kernel of a minor release may only be called el8. But all its kernels share the number after the
