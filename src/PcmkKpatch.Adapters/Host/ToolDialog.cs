@@ -18,7 +18,6 @@ internal sealed class ToolDialog : IDisposable
     private readonly Channel<string> _answers = Channel.CreateUnbounded<string>();
     private readonly CancellationTokenSource _kill = new();
     private readonly Task<CommandResult> _running;
-    private bool _wasAsked;
     private volatile string _lastError = "no error message";
 
     /// <param name="title">Its name in messages.</param>
@@ -45,7 +44,6 @@ internal sealed class ToolDialog : IDisposable
     public string Ask(string question, TimeSpan deadline)
     {
         Heartbeat.Promise(deadline);
-        _wasAsked = true;
         _questions.Writer.TryWrite(question);
         var isLate = Task.WaitAny([_answers.Reader.WaitToReadAsync().AsTask(), _running], deadline) < 0;
         Heartbeat.Promise(TimeSpan.Zero);
@@ -61,7 +59,7 @@ internal sealed class ToolDialog : IDisposable
     public void Dispose()
     {
         _questions.Writer.TryComplete();
-        if (_wasAsked && Task.WaitAny([_running], s_untilEnded) >= 0)
+        if (Task.WaitAny([_running], s_untilEnded) >= 0)
             _kill.Dispose();
     }
 

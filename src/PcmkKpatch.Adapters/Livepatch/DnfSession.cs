@@ -110,7 +110,6 @@ internal sealed class DnfSession : IDisposable
         }
     }
 
-    /// <summary>It may be called twice.</summary>
     public void Dispose()
     {
         _dialog.Dispose();
@@ -120,8 +119,8 @@ internal sealed class DnfSession : IDisposable
     public static string InOneLine(string message) => PlainText.Clean(
         string.Join(' ', message.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)), LongestReason);
 
-    // Only this Python has dnf's modules: on RHEL 8, it is not python3.
-    private static string[] FindInterpreter()
+    /// <summary>Only this Python has dnf's modules: on RHEL 8, it is not python3.</summary>
+    public static string[] FindInterpreter()
     {
         var dnf = Tool.Find("dnf") ?? throw new ToolFailedException("dnf", null, "not installed on this node");
         var line = File.ReadLines(dnf).FirstOrDefault("");

@@ -9,28 +9,21 @@ internal static class RebootReader
     // A self-check has five minutes, and must also publish its results if dnf hangs.
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(45);
 
-    /// <summary>
-    /// Starts to load the metadata that dnf has. Null without dnf. Debian can have dnf, but not for its kernels.
-    /// </summary>
-    public static DnfSession? OpenCache(string release) =>
-        Tool.Find("dnf") is not null && PackageList.IsFromRpm(release) ? new(DnfView.Cached, s_deadline) : null;
-
-    /// <summary>Reads that metadata, and ends the session.</summary>
-    public static DnfKernels? ReadCache(DnfSession? session, string release)
+    /// <summary>The metadata that dnf has. Null without dnf. Debian can have dnf, but not for its kernels.</summary>
+    public static DnfKernels? ReadCache(string release)
     {
-        using (session)
+        if (Tool.Find("dnf") is null || !PackageList.IsFromRpm(release))
+            return null;
+        try
         {
-            try
-            {
-                var kernels = session?.ListKernels(release);
-                return kernels is { Unavailable.Count: > 0, Offers: { Kernels: [] } or { Patches: [] } }
-                    ? throw new ToolFailedException("dnf", null, NoMetadata)
-                    : kernels;
-            }
-            catch (ToolFailedException e) when (e.Reason.Contains("but no cache", StringComparison.Ordinal))
-            {
-                throw new ToolFailedException("dnf", null, NoMetadata);
-            }
+            using var dnf = new DnfSession(DnfView.Cached, s_deadline);
+            var kernels = dnf.ListKernels(release);
+            var isEmpty = kernels.Offers is { Kernels: [] } or { Patches: [] } && kernels.Unavailable.Count > 0;
+            return isEmpty ? throw new ToolFailedException("dnf", null, NoMetadata) : kernels;
+        }
+        catch (ToolFailedException e) when (e.Reason.Contains("but no cache", StringComparison.Ordinal))
+        {
+            throw new ToolFailedException("dnf", null, NoMetadata);
         }
     }
 

@@ -13,6 +13,11 @@ internal static class Rpm
         ? packages
         : throw new ToolFailedException("rpm --query --all", 0, "it lists no packages");
 
+    /// <summary>Why rpm does not manage this node. Null if it does. To list all packages takes much longer.</summary>
+    public static string? FindWhyUnused() => FactReader.Try(() => Query(["--whatprovides", "/bin/sh"])).Unknown is null
+        ? null
+        : FactReader.Try(ReadInstalled).Unknown;
+
     /// <summary>The package that has installed this file, in its exact version. Null if none has.</summary>
     public static string? FindOwner(string path) =>
         FactReader.Try(() => Query(["--file", path])).OrNull() is [var owner] ? PackageId.Of(owner).ToString() : null;

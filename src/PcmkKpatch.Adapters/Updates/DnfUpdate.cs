@@ -56,8 +56,8 @@ internal sealed class DnfUpdate
     {
         if (Dnf.Tools.FirstOrDefault(tool => Tool.Find(tool) is null) is { } missing)
             return $"{missing} is not installed";
-        return FactReader.Try(Rpm.ReadInstalled).Unknown is { } why
-            ? $"dnf does not manage its packages: {why}"
+        return (Rpm.FindWhyUnused() ?? FactReader.Try(DnfSession.FindInterpreter).Unknown) is { } why
+            ? $"dnf 4 does not manage its packages: {why}"
             : Dnf.FindWhyReadOnly();
     }
 

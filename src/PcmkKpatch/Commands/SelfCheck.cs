@@ -1,22 +1,24 @@
 namespace PcmkKpatch.Commands;
 
+/// <summary>What the self-check knows without dnf.</summary>
+internal sealed record HostFindings(KpatchView Kpatch, IReadOnlyList<Issue> Quarantined, IReadOnlyList<Issue> Others);
+
 /// <summary>Finds what only this node can check: its kernel, files and services.</summary>
 internal static class SelfCheck
 {
     // dnf needs seconds, and so does rpm for a changelog. So a process asks them once.
-    private static Fact<DnfSession?>? s_loading;
-    private static Fact<DnfKernels?>? s_metadata;
+    private static Task<Fact<DnfKernels?>>? s_metadata;
     private static RebootView? s_view;
 
-    /// <summary>Has dnf load its metadata while this process does something else.</summary>
+    /// <summary>Has dnf's metadata read while this process does something else.</summary>
     public static void LoadMetadata(string release) =>
-        s_loading ??= FactReader.Try(() => RebootReader.OpenCache(release));
+        s_metadata ??= Task.Run(() => FactReader.Try(() => RebootReader.ReadCache(release)));
 
     /// <summary>Downloads the metadata if dnf has none.</summary>
     public static void FillMetadata(string release)
     {
         if (RebootReader.IsCacheEmpty(ReadMetadata(release).Unknown) && Attempt.Run(Dnf.FillCache) is null)
-            (s_loading, s_metadata) = (null, null);
+            s_metadata = null;
     }
 
     /// <summary>What the answer about a reboot, and the kernel of an update, follow from.</summary>
@@ -30,10 +32,26 @@ internal static class SelfCheck
         };
     }
 
+    /// <summary>Reads what needs no dnf, so it can be done while dnf loads.</summary>
+    public static HostFindings ReadHost(NodePorts ports, Policy policy)
+    {
+        var triggers = FactReader.Try(RpmTriggers.Read);
+        var kpatch = new KpatchView
+        {
+            Triggers = triggers,
+            Utility = FactReader.Try(KpatchUtility.Version),
+            Service = FactReader.Try(() => SystemdUnits.Read("kpatch.service")),
+            InUpdates = Fact.Known<string?>(null),
+        };
+        var others = HostChecks.Check(HostReader.Read(), triggers).Concat(AdminProgram.CheckFiles(policy));
+        return new(kpatch, [.. FindQuarantined(ports)], [.. others, .. CheckCibOnDisk()]);
+    }
+
     /// <param name="ports">This node.</param>
     /// <param name="policy">The agent's parameters.</param>
+    /// <param name="host">What <see cref="ReadHost"/> returned.</param>
     /// <param name="next">What <see cref="ReadNextView"/> returned.</param>
-    public static IEnumerable<Issue> Find(NodePorts ports, Policy policy, Fact<NextKernelView> next)
+    public static IEnumerable<Issue> Find(NodePorts ports, Policy policy, HostFindings host, Fact<NextKernelView> next)
     {
         var running = FactReader.Try(ports.Kernel.Read);
         var kernels = new KernelsView
@@ -46,29 +64,20 @@ internal static class SelfCheck
             ChooseKernel = () => FactReader.Try(() => ChooseKernel(ports, policy)).OrNull(),
             IsPatchMissing = IsPatchMissing(ports, policy, running.OrNull()),
         };
-        var triggers = FactReader.Try(RpmTriggers.Read);
-        var kpatch = new KpatchView
-        {
-            Triggers = triggers,
-            Utility = FactReader.Try(KpatchUtility.Version),
-            Service = FactReader.Try(() => SystemdUnits.Read("kpatch.service")),
-            // With the triggers, "dnf update" is safe.
-            InUpdates = FactReader.Try(() => triggers.IsKnown(out var state, out _) && state == Triggers.Working
-                ? null
-                : FindInUpdates(running.OrNull())),
-        };
+        // With the triggers, "dnf update" is safe.
+        var kpatch = host.Kpatch.Triggers.IsKnown(out var state, out _) && state == Triggers.Working
+            ? host.Kpatch
+            : host.Kpatch with { InUpdates = FactReader.Try(() => FindInUpdates(running.OrNull())) };
         // Without a boot loader, there is nothing to fix.
         var hasNextKernel = BootLoader.IsInstalled || policy.Reboot != KernelReboot.No;
         return KpatchChecks.Check(kpatch, policy)
-            .Concat(FindQuarantined(ports))
+            .Concat(host.Quarantined)
             .Concat(KernelUpdateChecks.Check(kernels, policy.Levels(policy.Drain)))
             .Concat(KernelUpdateChecks.CheckCves(ReadLastNeed(running.OrNull()), SupportFile.ReadSeverities()))
             .Concat(running.IsKnown(out var kernel, out _) && hasNextKernel
                 ? NextKernelChecks.Check(kernel.Release, kernels.Offered, next, policy)
                 : [])
-            .Concat(HostChecks.Check(HostReader.Read(), triggers))
-            .Concat(AdminProgram.CheckFiles(policy))
-            .Concat(CheckCibOnDisk());
+            .Concat(host.Others);
     }
 
     // This only looks, because "check" changes nothing. If the cluster cannot be read, other checks report that.
@@ -128,9 +137,7 @@ internal static class SelfCheck
     private static Fact<DnfKernels?> ReadMetadata(string release)
     {
         LoadMetadata(release);
-        return s_metadata ??= s_loading!.IsKnown(out var session, out var unknown)
-            ? FactReader.Try(() => RebootReader.ReadCache(session, release))
-            : Fact.Unknown<DnfKernels?>(unknown);
+        return s_metadata!.GetAwaiter().GetResult();
     }
 
     private static DnfKernels? RequireMetadata(string release) =>

@@ -30,6 +30,10 @@ internal static class SelfCheckCommand
             Terminal.Warn($"the patch in force could not be copied: {notKept}");
         var packages = FactReader.Try(() => ReadPackages(ports)).OrNull();
         var inPatch = FactReader.Try(() => SelfCheck.FindInPatch(ports, policy).ToList());
+        var ofRun = FactReader.Try(
+            () => new Preflight(ports, policy, ports.Host.Node, ThisHost.Now()).FindToPublish().ToList());
+        var host = SelfCheck.ReadHost(ports, policy);
+        // This waits for dnf.
         var reboot = FactReader.Try(() => CheckReboot(ports, policy)).OrNull();
         var next = SelfCheck.ReadNextView(ports, policy);
         var whyNoPatches = next.IsKnown(out var kernel, out _) ? NextKernelChecks.FindWhyNoPatches(kernel) : null;
@@ -38,10 +42,9 @@ internal static class SelfCheckCommand
         // After a rollout, you look at "status". The agent would only publish it in its next monitor.
         if (reboot is not null && Attempt.Run(() => NodePublisher.PublishReboot(reboot)) is { } notPublished)
             Terminal.Warn($"whether the reboot can wait was not published yet: {notPublished}");
-        var ofRun = FactReader.Try(
-            () => new Preflight(ports, policy, ports.Host.Node, ThisHost.Now()).FindToPublish().ToList());
-        var issues = SelfCheck.Find(ports, policy, next).Concat(inPatch.OrNull() ?? []).Concat(ofRun.OrNull() ?? []);
-        var findings = new NodeFindings(DateTimeOffset.UtcNow, [.. issues]);
+        var findings = new NodeFindings(
+            DateTimeOffset.UtcNow,
+            [.. SelfCheck.Find(ports, policy, host, next), .. inPatch.OrNull() ?? [], .. ofRun.OrNull() ?? []]);
         NodeAttributes.PublishPrivately(AttributeNames.Findings, findings.Text);
         var view = ports.Cluster.Read();
         (facts with { HaveDifferentPackages = DriftChecks.HaveDifferentPackages(view) }).Write();

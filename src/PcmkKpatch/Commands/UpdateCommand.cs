@@ -55,15 +55,15 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
             return Refuse([Catalogue.UpdateNoHook.With(services.Host.NameOfNode())]);
         if (!isByHook && services.Host.ReadPolicy()?.Approved is { } approved)
             return Refuse([Catalogue.ApprovedOnly.With(approved)]);
-        // dnf loads its metadata while the cluster is asked.
-        var loading = isByHook ? null : FactReader.Try(() => new DnfSession(DnfView.Current, DnfUpdate.Deadline));
-        using var dnf = loading?.OrNull();
-        if (!isByHook && (DnfUpdate.FindObstacle() ?? loading!.Unknown) is { } obstacle)
+        if (!isByHook && DnfUpdate.FindObstacle() is { } obstacle)
             return Refuse([Catalogue.UpdateNoDnf.With(services.Host.NameOfNode(), obstacle)]);
         var earlier = updates.Read();
         if (earlier is { IsRefused: false })
             return Terminal.Refuse($"{UpdateStatus.Of(earlier).Summary}. {HowToCancel}");
-        var view = ReadWithAgents();
+        // dnf and Pacemaker are asked at the same time.
+        var cluster = new Lazy<ClusterView>(ReadWithAgents);
+        var packages = isByHook ? null : Task.Run(() => PreviewPackages(cluster, kind == UpdateKind.Security));
+        var view = cluster.Value;
         var offer = new UpdateOffer(PlanCommand.ReportOf(services, node: null, PlanPurpose.Update), view);
         if (offer.FindObstacles() is { Count: > 0 } obstacles)
             return Refuse(obstacles);
@@ -71,17 +71,16 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
         var kernel = "";
         try
         {
-            if (dnf is null)
+            if (packages is null)
                 offer.Print(hook!, reboots: kind == UpdateKind.HookAndReboot);
             else
-                kernel = OfferPackages(dnf, offer, isSecurityOnly: kind == UpdateKind.Security);
+                kernel = Show(offer, packages);
         }
         catch (UpdateRefusedException refused)
         {
             return Refuse([refused.Issue]);
         }
 
-        dnf?.Dispose();
         return isConfirmed || Confirmation.Ask(Console.Out)
             ? Request(kind, kernel, earlier, offer)
             : Confirmation.RefuseWithout();
@@ -115,15 +114,22 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
         }
     }
 
+    private (UpdateKernel, UpdatePreview) PreviewPackages(Lazy<ClusterView> cluster, bool isSecurityOnly)
+    {
+        using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
+        var withPatch = PrepareUpdateCommand.WantsPatch(services.Host.ReadPolicy());
+        var update = new DnfUpdate(dnf, cluster.Value.LocalNode, services.Kernel.Read(), withPatch);
+        var others = cluster.Value.Nodes.Where(node => node.IsMember).Select(node => node[AttributeNames.Kernel]);
+        var kernel = update.Choice.Choose(isSecurityOnly, others);
+        return (kernel, update.Preview(kernel.Release, isSecurityOnly));
+    }
+
     // Returns the release of the kernel.
-    private string OfferPackages(DnfSession dnf, UpdateOffer offer, bool isSecurityOnly)
+    private string Show(UpdateOffer offer, Task<(UpdateKernel, UpdatePreview)> packages)
     {
         Terminal.Print("Asking dnf …");
-        var running = services.Kernel.Read();
-        var withPatch = PrepareUpdateCommand.WantsPatch(services.Host.ReadPolicy());
-        var update = new DnfUpdate(dnf, services.Host.NameOfNode(), running, withPatch);
-        var kernel = update.Choice.Choose(isSecurityOnly, offer.Kernels.Values);
-        offer.Print(update.Preview(kernel.Release, isSecurityOnly), kernel, running.Release);
+        var (kernel, preview) = packages.GetAwaiter().GetResult();
+        offer.Print(preview, kernel, services.Kernel.Read().Release);
         return kernel.Release;
     }
 

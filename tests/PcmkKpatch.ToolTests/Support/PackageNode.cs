@@ -102,7 +102,7 @@ internal sealed class PackageNode : IDisposable
     }
 
     /// <summary>What the metadata that dnf has says, as the self-check reads it.</summary>
-    public static DnfKernels? ReadCache() => RebootReader.ReadCache(RebootReader.OpenCache(Rpms.Kernel), Rpms.Kernel);
+    public static DnfKernels? ReadCache() => RebootReader.ReadCache(Rpms.Kernel);
 
     /// <summary>
     /// Makes a new key, and signs these packages of the repository. Returns the configuration that requires signatures.
