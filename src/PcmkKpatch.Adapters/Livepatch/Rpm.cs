@@ -14,9 +14,8 @@ internal static class Rpm
         : throw new ToolFailedException("rpm --query --all", 0, "it lists no packages");
 
     /// <summary>Why rpm does not manage this node. Null if it does. To list all packages takes much longer.</summary>
-    public static string? FindWhyUnused() => FactReader.Try(() => Query(["--whatprovides", "/bin/sh"])).Unknown is null
-        ? null
-        : FactReader.Try(ReadInstalled).Unknown;
+    public static string? FindWhyUnused() =>
+        FactReader.Try(() => Query(["rpm"])).Unknown is null ? null : FactReader.Try(ReadInstalled).Unknown;
 
     /// <summary>The package that has installed this file, in its exact version. Null if none has.</summary>
     public static string? FindOwner(string path) =>

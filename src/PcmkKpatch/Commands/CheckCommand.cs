@@ -80,7 +80,8 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
             .. view is null ? [] : EndOfLife.Check(SupportFile.ReadEndOfLife(), view, today),
         ];
         progress.Show("checking this node");
-        var own = SelfCheck.Find(ports, policy, SelfCheck.ReadHost(ports, policy), SelfCheck.ReadNextView(ports, policy));
+        var host = SelfCheck.ReadHost(ports, policy);
+        var own = SelfCheck.Find(ports, policy, host, SelfCheck.ReadNextView(ports, policy));
         List<Finding> found =
         [
             .. Remedies.WithOneQuorumPolicy(ofCluster).Select(issue => new Finding(issue)),
