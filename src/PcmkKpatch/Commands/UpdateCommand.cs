@@ -161,7 +161,8 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
             if (!request.IsAgreed)
                 continue;
             // A node without work deletes its list when it has noted that it is done.
-            bool HasWork(string node) => counts.GetValueOrDefault(node) > 0 || offer.Kernels[node] != request.Kernel;
+            bool HasWork(string node) => offer.Kernels[node] != request.Kernel
+                || (counts.TryGetValue(node, out var count) ? count > 0 : !request.Done.Contains(node));
             if (!request.IsByHook && !request.Nodes.Any(HasWork))
             {
                 Terminal.Print("No node has anything to install, so none is drained");
