@@ -133,9 +133,19 @@ internal sealed class SimPackages(World world, SimNode node)
         if (IsInstalling || _attempts.ContainsKey(attempt) || !IsClusterBlocked || UnitFails)
             return;
         world.Laws.Installing(node, prepared);
-        var (outcome, files) = (NextOutcome, isRepair ? Downloaded : [.. Downloaded.Except(Installed)]);
         _attempts[attempt] = new(TransactionState.Interrupted);
         _running = (node.BootCount, attempt);
+        if (!prepared.ListArriving().Except(Downloaded).Any())
+            Install(attempt, prepared, isRepair);
+        else if (Obstacle is { } why)
+            node.After(s_download, () => End(attempt, new(TransactionState.Ended, $"exit code 1: {why}")));
+        else
+            node.After(s_download, () => Fetch(prepared).Install(attempt, prepared, isRepair));
+    }
+
+    private void Install(string attempt, PreparedUpdate prepared, bool isRepair)
+    {
+        var (outcome, files) = (NextOutcome, isRepair ? Downloaded : [.. Downloaded.Except(Installed)]);
         if (outcome == TransactionOutcome.FailsAtOnce)
         {
             End(attempt, new(TransactionState.Ended, "Error: Transaction test error"));

@@ -77,6 +77,21 @@ public sealed partial class UpdateTests
     }
 
     [Test]
+    public void a_repair_that_cannot_fetch_leaves_the_node_outside_and_works_later()
+    {
+        var story = Failing(TransactionOutcome.Killed).UntilEnded();
+
+        story.A.Packages.DeleteDownloads();
+        (story.A.Packages.NextOutcome, story.A.Packages.Obstacle) = (TransactionOutcome.Complete, "Status code: 404");
+        story.World.Admin.Updates.Repair(story.A);
+
+        ExpectOutside(story.UntilEnded(), "404");
+        story.A.Packages.Obstacle = null;
+        story.World.Admin.Updates.Repair(story.A);
+        ExpectAllUpdated(story);
+    }
+
+    [Test]
     public void after_a_power_cut_in_the_transaction_the_node_does_not_join_and_the_others_notify_you()
     {
         var story = Requested();
