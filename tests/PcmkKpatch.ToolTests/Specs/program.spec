@@ -1,5 +1,5 @@
 # A package that an update replaces. Its %%post notes whether the cluster runs. Files in /etc/lab-scriptlets make its
-# scriptlets fail or wait. As a kernel, it is installed beside the others, and becomes the default.
+# scriptlets fail or wait.
 %{!?program_release: %global program_release 1}
 %{!?bytes: %global bytes 1}
 %global folder /usr/share/lab/%{name}-%{version}-%{release}
@@ -15,12 +15,6 @@ Release:        %{program_release}
 Summary:        A program of the tests
 License:        GPL-2.0-or-later
 AutoReqProv:    no
-%if 0%{?is_kernel}
-Provides:       installonlypkg(kernel)
-%if "%{name}" == "kernel-core"
-Provides:       kernel-uname-r = %{version}-%{release}.%{_arch}
-%endif
-%endif
 %{?more}
 
 %description
@@ -38,11 +32,6 @@ echo "%{name}-%{version} $(pgrep -x 'corosync|pacemakerd' >/dev/null && echo ins
 %{?in_post}
 while [ -e %{orders}.post-waits ]; do sleep 0.1; done
 [ ! -e %{orders}.post-fails ]
-
-%if "%{name}" == "kernel-core"
-%posttrans
-! command -v grubby >/dev/null || grubby --set-default /boot/vmlinuz-%{version}-%{release}.%{_arch}
-%endif
 
 %files
 %{folder}
