@@ -70,7 +70,7 @@ internal sealed class Services
         Trials: new Trials(),
         Copies: new PatchCopies(),
         Updates: new CibUpdates(),
-        Updater: new Updater(kernel),
+        Updater: new Updater(),
         Software: new ClusterSoftware(),
         Candidates: new Candidates());
 

@@ -3,7 +3,7 @@ using System.Text;
 namespace PcmkKpatch.Updates;
 
 /// <summary>The systemd units and the files with which this node downloads and installs an update.</summary>
-internal sealed class Updater(IKernel kernel) : IUpdater
+internal sealed class Updater : IUpdater
 {
     public const string PreparationUnit = "pcmk-kpatch-prepare.service";
     private const string TransactionUnit = "pcmk-kpatch-update.service";
@@ -39,11 +39,12 @@ internal sealed class Updater(IKernel kernel) : IUpdater
         return DownloadFolder.Test(prepared.ListArriving());
     });
 
-    public Fact<string?> RateKernel(string release, PreparedUpdate prepared) => FactReader.Try(() =>
-    {
-        using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
-        return new DnfUpdate(dnf, node: "", kernel.Read(), withPatch: true).FindWhyNot(release, prepared);
-    });
+    public Fact<string?> RateKernel(string release, PreparedUpdate prepared, KernelView running, string node) =>
+        FactReader.Try(() =>
+        {
+            using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
+            return new DnfUpdate(dnf, node, running, withPatch: true).FindWhyNot(release, prepared);
+        });
 
     public void StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair)
     {

@@ -64,7 +64,7 @@ public static class UpdateChecks
             return Catalogue.UpdateLost.With(node);
         if (planned.To != running.Release && running.InForce != prepared.InForce)
         {
-            if (!updater.RateKernel(planned.To, prepared).IsKnown(out var whyNot, out var unknown))
+            if (!updater.RateKernel(planned.To, prepared, running, node).IsKnown(out var whyNot, out var unknown))
                 return Catalogue.UpdateImpossible.With(node, unknown);
             if (whyNot is not null)
                 return Catalogue.UpdateKernel.With(node, planned.To, whyNot);

@@ -50,7 +50,7 @@ public interface IUpdater
     /// Rates the kernel of an update again, with the live patches that are in force now (law 13). It takes seconds.
     /// </summary>
     /// <returns>Why this node must not change to it. Null if it may.</returns>
-    Fact<string?> RateKernel(string release, PreparedUpdate prepared);
+    Fact<string?> RateKernel(string release, PreparedUpdate prepared, KernelView running, string node);
 
     /// <summary>Starts the transaction, and returns. It first fetches what it lacks. Nothing ever kills it.</summary>
     /// <param name="attempt">Its name. No attempt runs twice.</param>

@@ -36,11 +36,11 @@ internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
             ? Fact.Unknown<IReadOnlyList<PackageChange>>(why)
             : Fact.Known(Packages.Fetch(prepared).Test());
 
-    Fact<string?> IUpdater.RateKernel(string release, PreparedUpdate prepared) =>
+    Fact<string?> IUpdater.RateKernel(string release, PreparedUpdate prepared, KernelView running, string name) =>
         Words("Updater.RateKernel", () => null) is { } why ? Fact.Unknown<string?>(why) : Packages.KernelRating;
 
     void IUpdater.StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair) =>
-        Call("Updater.StartTransaction", () => Packages.Fetch(prepared).Start(attempt, prepared, isRepair));
+        Call("Updater.StartTransaction", () => Packages.Start(attempt, prepared, isRepair));
 
     void IUpdater.StartHook(string attempt, HookCall call) =>
         Call("Updater.StartHook", () => Packages.StartHook(attempt, call));

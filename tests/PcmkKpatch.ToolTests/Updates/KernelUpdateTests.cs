@@ -98,6 +98,11 @@ internal sealed class KernelUpdateTests
 
             Assert.That(Offer(patch: Patch).Kernel.Release, Is.EqualTo(ReleaseOf(Running)));
             Assert.That(Prepare(Next, Patch).Problem, Does.Contain("CVE-2026-1001").And.Contain("(update.kernel)"));
+
+            // The patch is loaded while the update waits.
+            var prepared = Prepare(Next);
+            Assert.That(Check(prepared, Next), Is.Null);
+            Assert.That(Check(prepared, Next, Patch)?.Id, Is.EqualTo("update.kernel"));
         },
         Rpms.PatchFor(Running, 1, cves: "CVE-2026-1001"));
 

@@ -57,10 +57,10 @@ internal static class UpdateNode
     }
 
     /// <summary>What the run finds before its drain.</summary>
-    public static Issue? Check(PreparedUpdate prepared)
+    public static Issue? Check(PreparedUpdate prepared, string kernel = Running, string? patch = null)
     {
-        var planned = new KernelChange(ReleaseOf(Running), ReleaseOf(Running)) { Update = PackageUpdate.Of(prepared) };
-        return UpdateChecks.CheckTransaction(new Updater(new SysKernel()), planned, Kernel(patch: null), "n1");
+        var planned = new KernelChange(ReleaseOf(Running), ReleaseOf(kernel)) { Update = PackageUpdate.Of(prepared) };
+        return UpdateChecks.CheckTransaction(new Updater(), planned, Kernel(patch), "n1");
     }
 
     public static Transaction Install(PreparedUpdate prepared, bool isRepair = false)
