@@ -46,6 +46,8 @@ internal sealed record CrmMon
     /// <summary>The resource instances.</summary>
     public required IReadOnlyList<ResourceView> Resources { get; init; }
 
+    public IReadOnlyList<FailCount> Failures { get; init; } = [];
+
     public static CrmMon Ask()
     {
         string[] arguments = ["-1", "--output-as=xml", "--inactive"];
@@ -84,8 +86,7 @@ internal sealed record CrmMon
         private readonly List<NodeView> _nodes = [];
         private readonly List<ResourceView> _resources = [];
         private readonly Dictionary<string, Dictionary<string, string>> _attributes = [];
-        private readonly HashSet<string> _monitoredWhilePromoted = [];
-        private readonly Dictionary<string, int> _failCounts = [];
+        private readonly MonitoredOperations _operations = new();
         private string? _dc;
         private bool? _quorum;
         private bool? _maintenance;
@@ -98,7 +99,6 @@ internal sealed record CrmMon
         private string _bundle = "";
         private string? _clone;
         private string _group = "";
-        private string _historyOf = "";
 
         public CrmMon Result()
         {
@@ -115,14 +115,8 @@ internal sealed record CrmMon
                 Fencing = _fencing,
                 FenceHistory = _history.Contains(null) ? null : _history.OfType<FenceEvent>().ToList(),
                 Nodes = [.. _nodes.Select(Complete)],
-                Resources =
-                [
-                    .. _resources.Select(resource => resource with
-                    {
-                        HasPromotedMonitor = _monitoredWhilePromoted.Contains(resource.Id),
-                        FailCount = _failCounts.GetValueOrDefault(resource.Id),
-                    }),
-                ],
+                Resources = [.. _resources.Select(_operations.Complete)],
+                Failures = _operations.Failures,
             };
         }
 
@@ -143,7 +137,7 @@ internal sealed record CrmMon
                     VisitResources(element, ancestors);
                     break;
                 case [_, "node_history", ..]:
-                    VisitOperations(element);
+                    _operations.Visit(element);
                     break;
                 case [_, "fence_history"] when element.Name == "fence_event":
                     _history.Add(ReadEvent(element));
@@ -236,20 +230,6 @@ internal sealed record CrmMon
                 _resources[^1] = resource with { Nodes = [.. resource.Nodes, element.Required(Name, "name")] };
             }
         }
-
-        private void VisitOperations(XmlReader element)
-        {
-            // OCF_RUNNING_PROMOTED. Only a repeated operation has an interval.
-            const string Promoted = "8";
-            if (element.Name == "resource_history")
-            {
-                _historyOf = element.GetAttribute("id")?.Split(':')[0] ?? "";
-                if (element.GetAttribute("fail-count") is { } count)
-                    _failCounts[_historyOf] = _failCounts.GetValueOrDefault(_historyOf) + FailCounts.Failures(count);
-            }
-            else if (element.GetAttribute("rc") == Promoted && element.GetAttribute("interval") is not null)
-                _monitoredWhilePromoted.Add(_historyOf);
-        }
     }
 
     private static NodeView ReadNode(XmlReader element) => new()
@@ -313,50 +293,6 @@ internal sealed record CrmMon
         Agent = element.GetAttribute("resource_agent") ?? "",
         Nodes = [],
     };
-}
-
-/// <summary>
-/// The failures that the cluster counts. The usual output of crm_mon lacks those of a resource that was only probed on
-/// its node: node_history_list() in lib/pengine/pe_output.c.
-/// </summary>
-internal static class FailCounts
-{
-    private const string Name = "crm_mon";
-    private const int Infinity = 1_000_000;
-
-    public static IReadOnlyList<FailCount> Ask() =>
-        Read(Tool.Run(Name, ["-1", "--output-as=xml", "--exclude=all", "--include=failcounts"]));
-
-    /// <exception cref="ToolFailedException">The output is malformed or incomplete.</exception>
-    public static IReadOnlyList<FailCount> Read(string xml)
-    {
-        var counts =
-            from node in XmlText.LoadOutput(Name, xml)["node_history"].Children("node")
-            from resource in node.Children("resource_history")
-            where resource.HasAttribute("fail-count")
-            select new FailCount(
-                Resource: resource.Required(Name, "id").Split(':')[0],
-                Node: node.Required(Name, "name"),
-                Count: Number(resource.GetAttribute("fail-count")),
-                Threshold: Number(resource.Required(Name, "migration-threshold")));
-        return [.. counts];
-    }
-
-    /// <summary>
-    /// How often the resource failed. A single start that fails sets INFINITY: update_failcount() in
-    /// daemons/controld/controld_te_events.c.
-    /// </summary>
-    /// <exception cref="ToolFailedException">It is not a number.</exception>
-    public static int Failures(string text) => Number(text) is var count && count < Infinity ? count : 1;
-
-    private static int Number(string text)
-    {
-        if (text == "INFINITY")
-            return Infinity;
-        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : throw new ToolFailedException(Name, null, $"its output has \"{text}\" instead of a number of failures");
-    }
 }
 
 /// <summary>crm_node: this node's own membership layer.</summary>

@@ -111,6 +111,7 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
             IsDcIdle = isDcIdle,
             Nodes = mon.Nodes,
             Resources = mon.Resources,
+            Failures = mon.Failures,
         }).WithoutOldAttributes();
 
     public IReadOnlyDictionary<string, string> ReadVersions() => NodeAttributes.Read(AttributeNames.Product);

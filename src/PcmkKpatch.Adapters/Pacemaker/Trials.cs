@@ -29,4 +29,7 @@ internal sealed class Trials : ITrials
 
     public void WriteNotes(TrialNotes notes) =>
         Files.Write(Paths.Trial, JsonSerializer.Serialize(notes, Records.Default.TrialNotes));
+
+    public bool? Monitor(ResourceView resource, TimeSpan limit) =>
+        FactReader.Try(() => MonitorByHand.Run(resource, limit)).IsKnown(out var runs, out _) ? runs : null;
 }

@@ -42,9 +42,9 @@ public sealed partial record Preflight
             || TrialSubject.Of(NewKernel, Patch) is not { } wanted || Ports.Host.IsDebugStart)
             return TimeSpan.Zero;
         var planner = new TrialPlanner(Cluster, Ports.Trials.ReadHistories());
-        var mayWait = planner.FindSubject(Node, wanted, isKernelNew: NewKernel is not null) is { } subject
-            && (planner.FindPassed(subject) is null || planner.PlanSoak(Node, subject) is not null);
-        return mayWait ? Policy.Soak : TimeSpan.Zero;
+        return planner.FindSubject(Node, wanted, isKernelNew: NewKernel is not null) is null
+            ? TimeSpan.Zero
+            : Policy.Soak;
     }
 
     // The closed window ends the list. So ask the later checks now: you can fix what they find before the window opens.

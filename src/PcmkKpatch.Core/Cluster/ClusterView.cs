@@ -37,6 +37,9 @@ public sealed record ClusterView
     /// <summary>Every resource instance.</summary>
     public required IReadOnlyList<ResourceView> Resources { get; init; }
 
+    /// <summary>The failures that the cluster counts.</summary>
+    public IReadOnlyList<FailCount> Failures { get; init; } = [];
+
     /// <summary>This node; null if the cluster does not know it.</summary>
     public NodeView? Local => Node(LocalNode);
 
@@ -213,6 +216,9 @@ public sealed record ResourceView
 
     /// <summary>The cluster monitors the promoted instances. A monitor without a role skips them.</summary>
     public bool HasPromotedMonitor { get; init; }
+
+    /// <summary>The shortest interval at which the cluster monitors this instance; null if it does not.</summary>
+    public TimeSpan? MonitorInterval { get; init; }
 
     /// <summary>It is the agent of this program.</summary>
     public bool IsOurs => Agent.Replace("::", ":", StringComparison.Ordinal) == "ocf:pcmk:kpatch";

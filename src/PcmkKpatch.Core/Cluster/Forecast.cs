@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace PcmkKpatch.Core.Cluster;
 
 /// <summary>A resource that stops on one node and starts on another. Both are the same if it is restarted.</summary>
@@ -218,5 +220,6 @@ public sealed record CloneMembers(string Id, IReadOnlyList<string> Resources);
 public sealed record FailCount(string Resource, string Node, int Count, int Threshold)
 {
     /// <summary>The cluster no longer runs the resource on that node.</summary>
+    [JsonIgnore]
     public bool IsThresholdReached => Threshold > 0 && Count >= Threshold;
 }

@@ -85,8 +85,8 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
         if (times.Count == 0)
             return new CompletionEstimate(nodes.Count - open, nodes.Count, null);
         var perNode = times[times.Count / 2] + policy.Soak + policy.Pause;
-        // The second node waits until the first one has carried services.
-        var trial = open == nodes.Count && open > 1 ? policy.Soak : TimeSpan.Zero;
+        // Each later node may wait until the changed ones have carried its services.
+        var trial = policy.HasTrials(withReboot: token.IsReboot) ? (open - 1) * policy.Soak : TimeSpan.Zero;
         var laterRuns = (open - 1) * (perNode + s_betweenNodes);
         var state = NodeState.Parse(view.Node(token.Node)?.State ?? "");
         var current = Remaining(perNode, token, now);
@@ -127,7 +127,7 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
         + (state.RunPhase < Phase.Soak ? policy.Soak : TimeSpan.Zero)
         + (state.RunPhase < Phase.Pause ? policy.Pause : TimeSpan.Zero);
 
-    // Without the soak and the pause, because the parameters may have changed since. And only one run has the trial.
+    // Without the soak and the pause, because the parameters may have changed since. The trials are added to that.
     private static TimeSpan? TimeOfLastRun(NodeHistory history)
     {
         if (history.Runs.FirstOrDefault(run => run.IsGood) is not { } last)

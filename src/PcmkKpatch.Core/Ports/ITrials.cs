@@ -16,4 +16,8 @@ public interface ITrials
     TrialNotes? ReadNotes();
 
     void WriteNotes(TrialNotes notes);
+
+    /// <summary>Runs the monitor of a resource on this node, without the cluster. Does not throw.</summary>
+    /// <returns>Whether the resource runs. Null if that is not certain.</returns>
+    bool? Monitor(ResourceView resource, TimeSpan limit);
 }

@@ -86,7 +86,11 @@ public sealed partial class NodeRun
         run = run with { DrainRecord = DrainRecord.AfterDrain(run, view, Now, ReadDowntimes) };
         if (run.Phase == Phase.Drain && WaitAfterDrain(run, view) is { } wait)
             return wait;
-        return ContinueToKernel(run with { Trial = run.Trial?.Step == TrialStep.Passed ? run.Trial : null });
+        if (run.Trial is null or { Step: TrialStep.Passed })
+            return ContinueToKernel(run);
+        // No service is new to the change.
+        ports.Trials.Send("");
+        return ContinueToKernel(run with { Trial = null });
     }
 
     private StepResult ContinueToKernel(Run run) => FindNextPhase(run, run.Phase) switch

@@ -139,7 +139,7 @@ public sealed partial class NodeRun
             return GoTo(run, Phase.AfterReturn);
         if (ChooseDefaultKernel(run) is { } step)
             return step;
-        Probation.SetEnd(run, AwaitsTrial);
+        Probation.SetEnd(run, ending => AwaitsTrial(ending, onlyFirst: true));
         if (IsSuccess(run))
             new PatchKeeper(ports).NoteSuccess();
         var failedDrains = Retries.CountFailedDrains(run);
@@ -227,7 +227,7 @@ public sealed partial class NodeRun
             Ended = run.Ended ?? Now.Wall,
             TimesPostponed = Retries.CountTimesPostponed(run),
             NewestKernel = FindNewestKernel(run),
-            ExpectsTrial = IsSuccess(run) && !run.IsByHand && AwaitsTrial(run),
+            ExpectsTrial = IsSuccess(run) && !run.IsByHand && AwaitsTrial(run, onlyFirst: false),
         };
         return StepResult.Done($"{run.Verdict.Word()}: {run.Reason}", ended) with
         {
@@ -252,10 +252,10 @@ public sealed partial class NodeRun
         run is { TokenRelease: not TokenRelease.Begun, HasReachedKernel: true } && run.Verdict.Halts();
 
     // The next node will try under load what this run has put on its node.
-    private bool AwaitsTrial(Run run) => TrialSubject.Of(run.NewKernel, run.Patch) is { } wanted
+    private bool AwaitsTrial(Run run, bool onlyFirst) => TrialSubject.Of(run.NewKernel, run.Patch) is { } wanted
         && wanted with { Patch = run.Patch?.Name } is var subject
-        && !(run.Trial is { IsTried: true } trial && trial.Subject.Covers(subject))
-        && new TrialWatch(ports, clock).IsAwaited(subject, run.Policy, run.NewKernel is not null);
+        && !(onlyFirst && run.Trial is { IsTried: true } trial && trial.Subject.Covers(subject))
+        && new TrialWatch(ports, clock).IsAwaited(subject, run.Policy, run.NewKernel is not null, onlyFirst);
 
     // The kernel is not safe. The node stays as it is, with the token, until you abort the run or reboot the node.
     private StepResult Park(Run run)

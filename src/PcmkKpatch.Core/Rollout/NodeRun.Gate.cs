@@ -147,6 +147,7 @@ public sealed partial class NodeRun
             NodeBaseline = [.. view.Nodes.Select(node => node.Name)],
             AttributeBaseline = NeededNode.FindAttributes(view),
             ResourceBaseline = Baseline.Of(view),
+            FailureBaseline = view.Failures,
             StorageBaseline = [.. locks.Select(use => use.Key)],
         };
         return run.Drain == DrainMode.None ? ContinueDrained(run, view) : GoToNext(run);

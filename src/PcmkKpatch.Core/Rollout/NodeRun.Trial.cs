@@ -1,38 +1,35 @@
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
-/// The trial under load (law 12), on the node that waits for it. If its drain moves services to the patched node, it
-/// waits drained and unpatched, ready to take them back. If not, it waits before its drain, and then passes the gate
-/// again. <see cref="TrialWatch"/> is the other side.
+/// The trial under load (law 12), on the node that waits for it. If its drain moves services, it waits drained and
+/// unchanged, ready to take them back. If not, it waits before its drain, and then passes the gate again. <see
+/// cref="TrialWatch"/> is the other side.
 /// </summary>
 public sealed partial class NodeRun
 {
-    // The patched node runs your health_check before it answers.
+    // A changed node runs your health_check before it answers.
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromMinutes(2);
 
     // The gate is open. Null if the drain may begin.
     private StepResult? WaitBeforeDrain(Run run, ClusterView view)
     {
-        var planned = PlanTrial(run, view, () => ports.Forecast.Drain(run.Node));
+        bool WillMove() => ServiceMap.Of(view).FindArrivals(ports.Forecast.Drain(run.Node)).Any();
+        var planned = PlanTrial(run, view, WillMove);
         if (planned != run.Trial)
             return StepResult.AtOnce(run with { Trial = planned });
-        return planned is { Step: TrialStep.Watched, IsDrained: false } ? GoTo(run, Phase.Trial) : null;
-    }
-
-    // The services may be elsewhere than the forecast said. Null if the kernel may be changed.
-    private StepResult? WaitAfterDrain(Run run, ClusterView view)
-    {
-        if (run.Trial is { Step: TrialStep.Watched } expected && CountFailures(expected, view) > expected.FailCount
-            && expected.Services.Except(TrialPlanner.FindLoad(view, expected.Node)).Any())
-            return Fail(run, Ending.OfTrial(expected, $"could not start {string.Join(", ", expected.Services)}"));
-        run = run with { Trial = PlanTrial(run, view, () => null) };
-        return run.Trial is { Step: not TrialStep.Passed } trial
-            ? GoTo(run with { Trial = trial with { IsDrained = true } }, Phase.Trial)
+        return planned is { Step: TrialStep.Watched, IsDrained: false }
+            ? GoTo(run with { FailureBaseline = view.Failures }, Phase.Trial)
             : null;
     }
 
+    // Only now it is certain where the services are. Null if the node may be changed.
+    private StepResult? WaitAfterDrain(Run run, ClusterView view) =>
+        PlanTrial(run, view, willMove: () => false) is { Step: not TrialStep.Passed } trial
+            ? GoTo(run with { Trial = trial with { IsDrained = true } }, Phase.Trial)
+            : null;
+
     // Returns the trial of the run itself, unless another one is needed now.
-    private Trial? PlanTrial(Run run, ClusterView view, Func<Forecast?> readDrain)
+    private Trial? PlanTrial(Run run, ClusterView view, Func<bool> willMove)
     {
         if (run.Rehearsal is not null || run.IsByHand || TrialSubject.Of(run.NewKernel, run.Patch) is not { } wanted)
             return null;
@@ -40,25 +37,28 @@ public sealed partial class NodeRun
         var passed = run.Trial is { Step: TrialStep.Passed } ? run.Trial : null;
         if (planner.FindSubject(run.Node, wanted, run.NewKernel is not null) is not { } subject)
             return passed;
-        var underLoad = run.Policy.HasTrials(run.NewKernel is not null) && planner.FindPassed(subject) is null
-            ? planner.Plan(run.Node, subject, readDrain())
-            : null;
-        if (passed?.Subject == subject && (passed.IsTried || underLoad is null))
+        passed = passed?.Subject == subject ? passed : null;
+        var nodes = planner.FindPatched(run.Node, subject);
+        var hasTrials = run.Policy.HasTrials(run.NewKernel is not null);
+        var load = new ServiceLoad(view, nodes).List();
+        var isUntried = hasTrials && load.Except(passed?.Services ?? []).Any() && !planner.HasPassed(subject, load);
+        var isDrained = hasTrials && willMove();
+        if (!isUntried && !isDrained && (passed is not null || !planner.IsSoakOwed(run.Node, subject)))
             return passed;
-        if ((underLoad ?? planner.PlanSoak(run.Node, subject)) is not { } planned)
-            return null;
-        if (run.Trial is { Step: TrialStep.Watched } same && (same.Node, same.Subject) == (planned.Node, subject))
-            return same.IsDrained == planned.IsDrained ? same : same with { IsDrained = planned.IsDrained };
-        var step = TrialPlanner.CanAnswer(view, planned.Node) ? TrialStep.Asked : TrialStep.Watched;
-        return planned with { Step = step, Since = Now.Uptime, FailCount = CountFailures(planned, view) };
+        if (run.Trial is { Step: TrialStep.Watched } same && same.Subject == subject && same.Nodes.SequenceEqual(nodes))
+            return same.IsDrained == isDrained ? same : same with { IsDrained = isDrained };
+        List<Carrier> carriers = [.. nodes.Select(node => new Carrier(node, TrialPlanner.CanAnswer(view, node)))];
+        var step = carriers.Exists(carrier => carrier.CanAnswer) ? TrialStep.Asked : TrialStep.Watched;
+        return new Trial(carriers, subject, load, isDrained) { Step = step, Since = Now.Uptime };
     }
 
-    // No service moves before the patched node is on probation, and watches its kernel. The gate is asked again then.
+    // No service moves before the changed nodes are on probation, and watch themselves. The gate is asked again then.
     private StepResult WaitAtGate(Run run, Trial trial)
     {
-        if (ports.Cluster.Read(asksDc: false).Node(trial.Node) is not { IsLost: false })
-            return Fail(run, Verdict.Refused, $"{trial.Node} was lost before its trial under load");
-        var step = ContinueTrial(run, view: null);
+        var view = ports.Cluster.Read(asksDc: false);
+        if (trial.Nodes.FirstOrDefault(node => view.Node(node) is not { IsLost: false }) is { } lost)
+            return Fail(run, Verdict.Refused, $"{lost} was lost before its trial under load");
+        var step = ContinueTrial(run, view);
         return step.Run is { Phase: Phase.Gate, Trial.Step: TrialStep.Watched } watched
             ? GoTo(watched, Phase.Gate)
             : step;
@@ -69,46 +69,55 @@ public sealed partial class NodeRun
         if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
         var view = Stops.ReadWhileWaiting(run);
-        return Stops.FindInTrial(run, view) is { } end ? Fail(run, end) : ContinueTrial(run, view);
+        return Stops.FindInTrial(run, view) is { } end
+            ? Fail(run, end)
+            : ContinueTrial(run.WithoutCleanedFailures(view), view);
     }
 
-    // The view is only needed after the patched node has answered for the first time.
-    private StepResult ContinueTrial(Run run, ClusterView? view)
+    private StepResult ContinueTrial(Run run, ClusterView view)
     {
         var trial = run.Trial!;
-        var answer = Ask(run, trial);
-        if (answer?.Problem is { } problem)
+        var answers = Ask(run, trial);
+        foreach (var (node, _, boot) in trial.Carriers)
         {
-            var failure = Ending.OfTrial(trial, "became unhealthy");
-            return Fail(run, failure with { Reason = $"{failure.Reason}: {problem}" });
+            if (answers.GetValueOrDefault(node) is not { } answer)
+                continue;
+            if (answer.Problem is { } problem)
+                return Fail(run, Ending.OfTrial(trial, node, "became unhealthy", problem));
+            if (!answer.HasSubject || (boot.Length > 0 && answer.Boot != boot))
+                return Fail(run, Verdict.Refused, $"{node} has rebooted, or does not have {trial.Subject} any more");
         }
 
-        if (answer is not null && (!answer.HasSubject || (trial.Boot.Length > 0 && answer.Boot != trial.Boot)))
-            return Fail(run, Verdict.Refused, $"{trial.Node} has rebooted, or does not have {trial.Subject} any more");
-        var isAnswered = answer?.Id == IdOf(trial);
-        return trial.Step switch
-        {
-            TrialStep.Asked when isAnswered => AtStep(run, trial with { Boot = answer!.Boot }, TrialStep.Watched),
-            TrialStep.Asked => WaitForAnswer(run, trial),
-            TrialStep.Watched => BeginToCarry(run, trial, view!),
-            TrialStep.Carrying => Carry(run, trial, view!),
-            _ => isAnswered || HasSurvivedSilently(trial) ? EndTrial(run, Passed(trial)) : WaitForAnswer(run, trial),
-        };
+        // You may have stopped the agent there meanwhile.
+        var silent = trial.Carriers.Where(carrier => answers.GetValueOrDefault(carrier.Node)?.Id != IdOf(trial))
+            .ToLookup(carrier => carrier.CanAnswer && TrialPlanner.CanAnswer(view, carrier.Node), one => one.Node);
+        if (trial.Step == TrialStep.Asked)
+            return silent[true].FirstOrDefault() is { } late ? WaitForAnswer(run, late) : BeginToWatch(run, answers);
+        var load = new ServiceLoad(view, trial.Nodes).List();
+        // You may move or enable services. Each needs the whole time.
+        if (trial.Step == TrialStep.Watched || load.Except(trial.Services).Any())
+            return AtStep(run, trial with { Services = load }, TrialStep.Carrying);
+        if (load.Count < trial.Services.Count)
+            return StepResult.AtOnce(run with { Trial = trial with { Services = load } });
+        if (trial.Step == TrialStep.Carrying)
+            return Carry(run, trial);
+        var open = silent[true].Concat(silent[false].Where(node => !HasSurvivedSilently(trial, node)));
+        return open.FirstOrDefault() is { } first ? WaitForAnswer(run, first) : EndTrial(run);
     }
 
-    // Each step that waits for an answer has a new question. Returns the last answer to this run, if there is one.
-    private TrialAnswer? Ask(Run run, Trial trial)
+    // Each step that waits for answers has a new question. Returns the last answer of each node to this run.
+    private Dictionary<string, TrialAnswer> Ask(Run run, Trial trial)
     {
         var messages = ports.Trials.ReadMessages();
         var asked = messages.GetValueOrDefault(run.Node, "");
-        var question = new TrialQuestion(run.Id, IdOf(trial), trial.Node, trial.Subject).Text;
+        var isLast = trial.Step == TrialStep.Carried && run.Policy.Soak > TimeSpan.Zero;
+        var question = new TrialQuestion(run.Id, IdOf(trial), trial.Nodes, trial.Subject, isLast).Text;
         var isNew = trial.Step is TrialStep.Asked or TrialStep.Carried && asked != question;
         // An attribute daemon that is restarted may forget it.
         if (isNew || asked.Length == 0)
             ports.Trials.Send(question);
-        return TrialAnswer.Parse(messages.GetValueOrDefault(trial.Node, "")) is { } answer && answer.Run == run.Id
-            ? answer
-            : null;
+        return messages.Select(message => (Node: message.Key, Answer: TrialAnswer.Parse(message.Value)))
+            .Where(one => one.Answer?.Run == run.Id).ToDictionary(one => one.Node, one => one.Answer!);
     }
 
     private static string IdOf(Trial trial) => trial.Since.Ticks.ToString();
@@ -116,95 +125,72 @@ public sealed partial class NodeRun
     private StepResult AtStep(Run run, Trial trial, TrialStep step) =>
         StepResult.AtOnce(run with { Trial = trial with { Step = step, Since = Now.Uptime } });
 
-    private static Trial Passed(Trial trial) => trial with { Step = TrialStep.Passed };
-
-    private StepResult WaitForAnswer(Run run, Trial trial)
+    private StepResult BeginToWatch(Run run, Dictionary<string, TrialAnswer> answers)
     {
+        var carriers = run.Trial!.Carriers
+            .Select(one => one with { Boot = answers.GetValueOrDefault(one.Node)?.Boot ?? "" });
+        return AtStep(run, run.Trial with { Carriers = [.. carriers] }, TrialStep.Watched);
+    }
+
+    private StepResult WaitForAnswer(Run run, string node)
+    {
+        var trial = run.Trial!;
         var waited = Now.Uptime - trial.Since;
         if (waited <= FindStepLimit(run, trial))
         {
             var what = trial.Step == TrialStep.Asked ? "is ready for" : "is healthy after";
-            var message = $"waiting until {trial.Node} answers that it {what} its trial under load";
+            var message = $"waiting until {node} answers that it {what} its trial under load";
             return StepResult.Wait(run, waited < RunTimes.ShortWait ? s_poll : s_idlePoll, message);
         }
 
         // If no worker runs there, the next monitor of the agent starts one.
         return trial.Step == TrialStep.Asked
-            ? Fail(run, Verdict.Refused, $"{trial.Node} did not answer within {Seconds(run.Policy.ConfirmTimeout)} "
+            ? Fail(run, Verdict.Refused, $"{node} did not answer within {Seconds(run.Policy.ConfirmTimeout)} "
                 + "whether it is ready for its trial under load. See pcmk-kpatch status there")
-            : Fail(run, Ending.OfTrial(trial, "stopped answering"));
+            : Fail(run, Ending.OfTrial(trial, node, "stopped answering"));
     }
 
-    // If the patched node has nothing to carry after all, the rollout goes on. A later run may have the trial.
-    private StepResult BeginToCarry(Run run, Trial trial, ClusterView view)
+    private StepResult Carry(Run run, Trial trial)
     {
-        var carrying = trial with { Services = TrialPlanner.FindLoad(view, trial.Node) };
-        if (carrying.Services.Count == 0 && trial.Services.Count > 0)
-            return EndTrial(run, null);
-        return AtStep(run, carrying with { FailCount = CountFailures(carrying, view) }, TrialStep.Carrying);
-    }
-
-    private StepResult Carry(Run run, Trial trial, ClusterView view)
-    {
-        var services = string.Join(", ", trial.Services);
-        if (CountFailures(trial, view) > trial.FailCount)
-            return Fail(run, Ending.OfTrial(trial, $"had a failure of {services}"));
-        // You may move or disable services. Only those count that stay there all the time.
-        List<string> stayed = [.. trial.Services.Intersect(TrialPlanner.FindLoad(view, trial.Node))];
-        if (stayed.Count < trial.Services.Count)
-        {
-            var fewer = trial with { Services = stayed };
-            return stayed.Count == 0
-                ? BeginToCarry(run, trial, view)
-                : StepResult.AtOnce(run with { Trial = fewer with { FailCount = CountFailures(fewer, view) } });
-        }
-
         var left = run.Policy.Soak - (Now.Uptime - trial.Since);
         if (left <= TimeSpan.Zero)
             return AtStep(run, trial, TrialStep.Carried);
-        var what = services.Length > 0 ? $"carried {services}" : "run";
-        var message = $"waiting until {trial.Node} has {what} with {trial.Subject} for {Seconds(run.Policy.Soak)}";
+        var message = $"waiting until {trial.Describe()} for {Seconds(run.Policy.Soak)}";
         return StepResult.Wait(run, left < s_idlePoll ? left : s_idlePoll, message);
     }
 
-    private static int CountFailures(Trial trial, ClusterView view) => view.Resources
-        .Where(resource => trial.Services.Contains(ServiceMap.NameOf(resource, isPromoted: true)))
-        .DistinctBy(resource => resource.Id).Sum(resource => resource.FailCount);
-
     // No worker answers there. But corosync does: if that node had crashed, it would not be a member any more by now.
-    private bool HasSurvivedSilently(Trial trial) => trial.Boot.Length == 0
-        && ports.Forecast.LossTimes(trial.Node).DetectionTime.IsKnown(out var time, out _)
+    private bool HasSurvivedSilently(Trial trial, string node) =>
+        ports.Forecast.LossTimes(node).DetectionTime.IsKnown(out var time, out _)
         && Now.Uptime - trial.Since > time + RunTimes.ShortWait;
 
     // The trial does not count for drain_timeout.
-    private StepResult EndTrial(Run run, Trial? result)
+    private StepResult EndTrial(Run run)
     {
-        var wasDrained = run.Trial!.IsDrained;
+        var passed = run.Trial! with { Step = TrialStep.Passed };
         ports.Trials.Send("");
         var time = Elapsed(run);
-        run = run with { Trial = result, TrialTime = run.TrialTime + time, DrainSince = run.DrainSince + time };
-        var next = wasDrained ? ContinueToKernel(run) : GoTo(run, Phase.Gate);
-        return result is { IsTried: true } ? next with { Message = DescribeTrial(result) } : next;
+        run = run with { Trial = passed, TrialTime = run.TrialTime + time, DrainSince = run.DrainSince + time };
+        var next = passed.IsDrained ? ContinueToKernel(run) : GoTo(run, Phase.Gate);
+        return next with { Message = $"the trial is over: {passed.Describe()}" };
     }
-
-    private static string DescribeTrial(Trial trial) =>
-        $"{trial.Node} has carried {string.Join(", ", trial.Services)} with {trial.Subject}, and is healthy";
 
     private static TimeSpan FindStepLimit(Run run, Trial trial) => trial.Step switch
     {
         TrialStep.Asked => run.Policy.ConfirmTimeout,
         TrialStep.Carrying => run.Policy.Soak + s_answerTimeout,
+        TrialStep.Carried => s_answerTimeout + ServiceCheck.Longest(run.Policy),
         _ => s_answerTimeout,
     };
 
-    // The patched node quarantines the patch when it is back. But it may never come back (law 7).
+    // The changed node quarantines the patch when it is back. But it may never come back (law 7).
     private void QuarantineAfterTrial(Run run)
     {
         if (run is not { Verdict: Verdict.TrialFailed, Trial: { Subject.Patch: { } name } trial }
             || run.Policy.Probation == TimeSpan.Zero
-            || !StopReasons.HasCrashed(run, trial, ports.Cluster.Read(asksDc: false)))
+            || StopReasons.FindCrashed(run, trial, ports.Cluster.Read(asksDc: false)) is not { } crashed)
             return;
         var build = (run.NewKernel?.Patch ?? run.Patch)!.BuildId;
-        ports.Holds.Quarantine(new Quarantine(trial.Node, trial.Boot, name, build, Now.Wall));
+        ports.Holds.Quarantine(new Quarantine(crashed.Node, crashed.Boot, name, build, Now.Wall));
     }
 }

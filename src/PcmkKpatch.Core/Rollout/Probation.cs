@@ -141,7 +141,7 @@ public sealed class Probation(IProbationStore store, IBootStore boot, IKernel ke
         var running = kernel.Read();
         var subject = new TrialSubject(running.Release, probation.Patch);
         if (policy?.Probation > TimeSpan.Zero && subject.IsIn(running)
-            && trials.IsAwaited(subject, policy, isKernelNew: policy.Reboot != KernelReboot.No))
+            && trials.IsAwaited(subject, policy, isKernelNew: policy.Reboot != KernelReboot.No, onlyFirst: true))
             store.SetEnd(probation, policy.Probation, clock().Uptime, awaitsTrial: true);
         else
             store.Clear();

@@ -6,10 +6,13 @@ internal sealed record Ending(Verdict Verdict, string Reason)
     public static Ending AgentStopped { get; } = new(Verdict.AgentStopped, "the agent was stopped on this node");
 
     /// <param name="trial">The trial under load.</param>
-    /// <param name="what">What its node did.</param>
-    public static Ending OfTrial(Trial trial, string what) => new(
+    /// <param name="node">The node that has failed in it.</param>
+    /// <param name="what">What it did.</param>
+    /// <param name="details">What it has reported, or null.</param>
+    public static Ending OfTrial(Trial trial, string node, string what, string? details = null) => new(
         Verdict.TrialFailed,
-        $"{trial.Node} {what}{Blame.InTrial}{trial.Subject}, so no other node gets that");
+        $"{node} {what}{Blame.InTrial}{trial.Subject}, so no other node gets that"
+            + (details is null ? "" : $": {details}"));
 }
 
 /// <summary>Why a run must end, or its node must return early: you, a lost node, or a service that is down.</summary>
@@ -47,8 +50,8 @@ internal sealed class StopReasons(
     public Ending? FindInTrial(Run run, ClusterView view)
     {
         var trial = run.Trial!;
-        var end = trial.IsDrained ? FindBeforeChange(run, view) : FindCrashInTrial(run, view) ?? FindStopOfAgent();
-        return end ?? FindCrashInTrial(run, view) ?? FindLossInTrial(trial, view);
+        return FindFailedTrial(run, view) ?? (trial.IsDrained ? FindBeforeChange(run, view) : FindStopOfAgent())
+            ?? FindLossInTrial(trial, view);
     }
 
     /// <summary>If you end the standby, you want the node back. Do not set it again.</summary>
@@ -67,8 +70,8 @@ internal sealed class StopReasons(
     {
         if (!IsDrainedByUs(run, view))
             return null;
-        if (FindCrashInTrial(run, view) is { } crash)
-            return crash;
+        if (FindFailedTrial(run, view) is { } failure)
+            return failure;
         if (FindLostNode(run, view) is { } lost)
             return new Ending(Verdict.Refused, $"{lost} was lost while {run.Node} was in standby");
         var down = FindNeeded(run, view) ?? FindFailingPromotions(run, view);
@@ -108,20 +111,27 @@ internal sealed class StopReasons(
     }
 
     /// <summary>A fence may be shorter than one poll. And without fencing, a crashed node is only offline.</summary>
-    public static bool HasCrashed(Run run, Trial trial, ClusterView view) =>
-        view.Node(trial.Node) is { IsLost: true } node
-        && (node.Unclean || node.LastFenced >= run.TokenTaken || (!node.Online && !view.FencingEnabled));
+    public static Carrier? FindCrashed(Run run, Trial trial, ClusterView view) => trial.Carriers.FirstOrDefault(one =>
+        view.Node(one.Node) is { IsLost: true } node
+        && (node.Unclean || node.LastFenced >= run.TokenTaken || (!node.Online && !view.FencingEnabled)));
 
-    // Services move to the patched node from the start of the drain, so a crash counts from then.
-    private static Ending? FindCrashInTrial(Run run, ClusterView view) =>
-        run.Trial is { Step: not (TrialStep.Asked or TrialStep.Passed) } trial && HasCrashed(run, trial, view)
-            ? Ending.OfTrial(trial, "crashed")
+    // Services move to the changed nodes from the start of the drain, so a crash or a failure counts from then.
+    private static Ending? FindFailedTrial(Run run, ClusterView view)
+    {
+        if (run.Trial is not { Step: not (TrialStep.Asked or TrialStep.Passed) } trial)
+            return null;
+        if (FindCrashed(run, trial, view) is { } crashed)
+            return Ending.OfTrial(trial, crashed.Node, "crashed");
+        return new ServiceLoad(view, trial.Nodes).FindFailure(run.FailureBaseline) is var (node, services)
+            ? Ending.OfTrial(trial, node, $"had a failure of {services}")
             : null;
+    }
 
     // You have stopped the cluster there, or rebooted that node.
-    private static Ending? FindLossInTrial(Trial trial, ClusterView view) => view.Node(trial.Node) is { IsLost: false }
-        ? null
-        : new Ending(Verdict.Refused, $"{trial.Node} left the cluster in its trial under load");
+    private static Ending? FindLossInTrial(Trial trial, ClusterView view) =>
+        trial.Nodes.FirstOrDefault(node => view.Node(node) is not { IsLost: false }) is { } lost
+            ? new Ending(Verdict.Refused, $"{lost} left the cluster in its trial under load")
+            : null;
 
     private bool IsStillRequested(PackageUpdate update) =>
         updates.Read() is { IsAgreed: true } now && now.Id == update.Id;

@@ -8,9 +8,8 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
 {
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
 
-    // After its run, the worker waits this long until the next node has the token, and until that node asks. A later
-    // question has to wait until the agent's monitor starts a worker.
-    private static readonly TimeSpan s_untilTaken = TimeSpan.FromSeconds(10);
+    // After its run, the worker waits this long for questions. A later one has to wait until the agent's monitor starts
+    // a worker.
     private static readonly TimeSpan s_untilAsked = TimeSpan.FromMinutes(1);
 
     private Moment Now => clock();
@@ -31,26 +30,28 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
         {
             var messages = ports.Trials.ReadMessages();
             if (TrialQuestion.Find(ports.Host.Node, token, messages) is not { } question)
-                return IsExpected(s_untilAsked) ? s_poll : null;
+                return IsExpected() ? s_poll : null;
             Answer(question, messages.GetValueOrDefault(ports.Host.Node, ""), policy, kernel);
             return s_poll;
         }
 
-        return token is { State: TokenState.Free } && IsExpected(s_untilTaken) ? s_poll : null;
+        return token is { State: TokenState.Free } && IsExpected() ? s_poll : null;
     }
 
-    /// <summary>
-    /// Another node is still to get this, and will wait for a trial first. If the cluster cannot be read, that may be.
-    /// </summary>
-    public bool IsAwaited(TrialSubject subject, Policy policy, bool isKernelNew)
+    /// <summary>Another node is still to get this, and may ask. If the cluster cannot be read, that may be.</summary>
+    /// <param name="subject">What this node has.</param>
+    /// <param name="policy">The agent's parameters.</param>
+    /// <param name="isKernelNew">The other nodes are rebooted.</param>
+    /// <param name="onlyFirst">Only the first trial of the rollout counts.</param>
+    public bool IsAwaited(TrialSubject subject, Policy policy, bool isKernelNew, bool onlyFirst)
     {
-        bool Read() => new TrialPlanner(ports.Cluster.Read(asksDc: false), ports.Trials.ReadHistories())
-            .IsAwaited(ports.Host.Node, subject);
+        bool Read() => new TrialPlanner(ports.Cluster.Read(asksDc: false), ports.Trials.ReadHistories()) is var planner
+            && planner.IsAwaited(ports.Host.Node, subject) && !(onlyFirst && planner.FindPassed(subject).Any());
         return policy.HasTrials(isKernelNew) && (!Fact.Try(Read).IsKnown(out var isAwaited, out _) || isAwaited);
     }
 
-    private bool IsExpected(TimeSpan within) => ports.Journal.ReadLast() is { ExpectsTrial: true } last
-        && last.Boot == ports.Host.BootId && Now.Uptime - last.PhaseSince < within;
+    private bool IsExpected() => ports.Journal.ReadLast() is { ExpectsTrial: true } last
+        && last.Boot == ports.Host.BootId && Now.Uptime - last.PhaseSince < s_untilAsked;
 
     // Nothing is sent while the health of the node is unknown. The other node waits, and gives up in the end.
     private void Answer(TrialQuestion question, string sent, Policy policy, KernelView kernel)
@@ -61,10 +62,12 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
             var before = ports.Trials.ReadNotes();
             var notes = before?.Run == question.Run ? before : Begin(question, before, policy, kernel);
             var isNew = TrialAnswer.Parse(sent) is not { } last || (last.Run, last.Id) != (question.Run, question.Id);
-            var (checkedNotes, isKnown) = CheckHealth(notes, kernel, isNew ? policy.HealthCheck : null);
+            notes = question.IsLast && notes.Checked != question.Id ? CheckServices(notes, question, policy) : notes;
+            var isEarly = question.IsLast && Now.Uptime < notes.NotBefore;
+            var (checkedNotes, isKnown) = CheckHealth(notes, kernel, isNew && !isEarly ? policy.HealthCheck : null);
             if (checkedNotes != before)
                 ports.Trials.WriteNotes(checkedNotes);
-            if (!isKnown)
+            if (checkedNotes.Problem is null && (!isKnown || isEarly))
                 return;
             answer = answer with { Problem = checkedNotes.Problem };
         }
@@ -96,6 +99,13 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
         return ports.Journal.ReadLast() is { } last && last.Verdict.IsSuccess() && last.Boot == ports.Host.BootId
             ? last.HealthBaseline
             : null;
+    }
+
+    private TrialNotes CheckServices(TrialNotes notes, TrialQuestion question, Policy policy)
+    {
+        var (dead, wait) = new ServiceCheck(ports, clock).Run(policy);
+        var problem = notes.Problem ?? (dead is null ? null : $"{dead} has died");
+        return notes with { Checked = question.Id, NotBefore = Now.Uptime + wait, Problem = problem };
     }
 
     private (TrialNotes Notes, bool IsKnown) CheckHealth(TrialNotes notes, KernelView kernel, string? program)

@@ -23,7 +23,7 @@ public enum Phase
     /// <summary>Waits until no resource is active on the node.</summary>
     Drain,
 
-    /// <summary>Waits until a patched node has carried services for soak, once in a rollout.</summary>
+    /// <summary>Waits until each service on a changed node has run there for soak.</summary>
     Trial,
 
     /// <summary>Calls the hook on the drained node.</summary>
@@ -128,7 +128,7 @@ public enum Verdict
     DrainFailed,
 
     /// <summary>
-    /// The patched node crashed, became unhealthy or lost a service in its trial under load. This node's kernel is
+    /// A changed node crashed, became unhealthy or lost a service in its trial under load. This node is
     /// unchanged.
     /// </summary>
     TrialFailed,

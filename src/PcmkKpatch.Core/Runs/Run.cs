@@ -10,10 +10,10 @@ namespace PcmkKpatch.Core.Runs;
 public sealed record Run
 {
     /// <summary>
-    /// The format of this record. A version that does not know a format refuses to read it. Formats 1 and 2 only
-    /// lack members, so they are read with their defaults.
+    /// The format of this record. A version that does not know a format refuses to read it. Older formats lack
+    /// members, so they are read with their defaults. And up to format 3, a trial had one node.
     /// </summary>
-    public const int KnownFormat = 3;
+    public const int KnownFormat = 4;
 
     /// <summary>After that many drains without a load the rollout halts.</summary>
     public const int MostFailedDrains = 3;
@@ -167,6 +167,9 @@ public sealed record Run
     public IReadOnlyDictionary<string, ResourceLevel> ResourceBaseline { get; init; } =
         new Dictionary<string, ResourceLevel>();
 
+    /// <summary>The failures that the cluster had counted before; null if the run has not looked yet.</summary>
+    public IReadOnlyList<FailCount>? FailureBaseline { get; init; }
+
     /// <summary>What used lockspaces here before the drain, as <see cref="LockspaceUse.Key"/>.</summary>
     public IReadOnlyList<string> StorageBaseline { get; init; } = [];
 
@@ -239,6 +242,11 @@ public sealed record Run
         policy.TransitionTimeout + policy.Soak + TimeSpan.FromMinutes(withReboot ? 30 : 10);
 
     public Run With(PackageUpdate update) => this with { NewKernel = NewKernel! with { Update = update } };
+
+    /// <summary>After a cleanup, the same count means a new failure.</summary>
+    public Run WithoutCleanedFailures(ClusterView view) => FailureBaseline?.Except(view.Failures).Any() == false
+        ? this
+        : this with { FailureBaseline = [.. view.Failures.Intersect(FailureBaseline ?? view.Failures)] };
 
     public Run WithEvidence(IEnumerable<string> evidence) =>
         this with { Evidence = [.. Evidence.Concat(evidence).Distinct().Take(MostEvidence)] };

@@ -60,7 +60,7 @@ public sealed record RunSummary
     public DrainRecord Drain { get; init; } = new();
 
     /// <summary>The trial under load for which the run has waited; null if there was none, or if it failed.</summary>
-    public Trial? Trial { get; init; }
+    public PassedTrial? Trial { get; init; }
 
     /// <summary>What was found about a failure: lines of the kernel log, stacks of tasks.</summary>
     public IReadOnlyList<string> Evidence { get; init; } = [];
@@ -109,7 +109,7 @@ public sealed record RunSummary
             TimesPostponed = run.TimesPostponed,
             Phases = PhaseTime.Between([.. starts], ended - began),
             Drain = run.DrainRecord ?? new(),
-            Trial = run.Trial is { IsTried: true } ? run.Trial : null,
+            Trial = PassedTrial.Of(run.Trial),
             Evidence = run.Evidence,
         };
     }
@@ -151,7 +151,7 @@ public sealed record RunSummary
                 ended - began),
             Drain = drain,
             MayLackResources = longest >= MostResources || !text.Any(word => CibText.Field(word, "again") is not null),
-            Trial = Trial.Parse(words),
+            Trial = PassedTrial.Parse(words),
             Evidence = words.List("evidence"),
         };
     }

@@ -34,62 +34,87 @@ public sealed record TrialSubject(string Kernel, string? Patch)
 /// <summary>How far a trial is.</summary>
 public enum TrialStep
 {
-    /// <summary>The patched node was asked to watch itself, and has not answered yet.</summary>
+    /// <summary>The changed nodes were asked to watch themselves, and have not all answered yet.</summary>
     Asked,
 
-    /// <summary>It watches itself, so services may move there.</summary>
+    /// <summary>They watch themselves, so services may move there.</summary>
     Watched,
 
-    /// <summary>It carries services.</summary>
+    /// <summary>They carry services.</summary>
     Carrying,
 
-    /// <summary>It has carried them for soak, and was asked whether it is still healthy.</summary>
+    /// <summary>They have carried them for soak, and were asked whether they are still healthy.</summary>
     Carried,
 
-    /// <summary>It has answered that it is.</summary>
+    /// <summary>They have answered that they are.</summary>
     Passed,
 }
 
+/// <summary>A changed node in a trial.</summary>
+/// <param name="Node">Its name.</param>
+/// <param name="CanAnswer">A worker will run there. If not, the node only has to stay a member.</param>
+/// <param name="Boot">Its boot id. Empty before it has answered.</param>
+public sealed record Carrier(string Node, bool CanAnswer, string Boot = "");
+
 /// <summary>
-/// The trial under load (law 12), as the run that waits for it journals it. That run does not change its own kernel
-/// before the patched node has carried services for soak, and has answered afterwards.
+/// The trial under load (law 12), as the run that waits for it journals it. That run does not change its own node
+/// before the changed nodes have carried their services for soak, and have answered afterwards.
 /// </summary>
-/// <param name="Node">The patched node.</param>
-/// <param name="Subject">What it has, and the waiting node lacks.</param>
+/// <param name="Carriers">The changed nodes.</param>
+/// <param name="Subject">What they have, and the waiting node lacks.</param>
 /// <param name="Services">
-/// What it carries. Before that: what it is expected to. Empty if it has nothing to carry, and only has to make up for
-/// a soak that its own run did not finish.
+/// What they carry, as in <see cref="ServiceLoad.List"/>. It may be empty if one of them only has to make up for a soak
+/// that its own run did not finish.
 /// </param>
-/// <param name="IsDrained">The other node waits drained, because the services come from there.</param>
-public sealed record Trial(string Node, TrialSubject Subject, IReadOnlyList<string> Services, bool IsDrained)
+/// <param name="IsDrained">The other node waits drained, because its drain moves services.</param>
+public sealed record Trial(
+    IReadOnlyList<Carrier> Carriers, TrialSubject Subject, IReadOnlyList<string> Services, bool IsDrained)
 {
     public TrialStep Step { get; init; }
 
     /// <summary>When this step began, since the boot of the waiting node.</summary>
     public TimeSpan Since { get; init; }
 
-    /// <summary>The boot id of the patched node. Empty before it has answered, or if it cannot.</summary>
-    public string Boot { get; init; } = "";
+    [JsonIgnore]
+    public IReadOnlyList<string> Nodes => [.. Carriers.Select(carrier => carrier.Node)];
 
-    /// <summary>How many failures of the services the cluster has counted.</summary>
-    public int FailCount { get; init; }
-
-    /// <summary>The patched node has carried services, and has survived that.</summary>
+    /// <summary>The changed nodes have carried services, and have survived that.</summary>
     [JsonIgnore]
     public bool IsTried => Step == TrialStep.Passed && Services.Count > 0;
 
+    public string Describe()
+    {
+        var what = Services.Count > 0 ? $"carried {string.Join(", ", ServiceLoad.Names(Services))}" : "run";
+        return $"{string.Join(", ", Nodes)} {(Carriers.Count == 1 ? "has" : "have")} {what} with {Subject}";
+    }
+}
+
+/// <summary>A trial that has passed, as the run that waited for it publishes it.</summary>
+/// <param name="Nodes">The changed nodes.</param>
+/// <param name="Subject">What they had.</param>
+/// <param name="Services">What they have carried. The list may be cut.</param>
+/// <param name="Load">The <see cref="ServiceLoad.Digest"/> of all of that. Empty if 0.2.0 has published it.</param>
+public sealed record PassedTrial(
+    IReadOnlyList<string> Nodes, TrialSubject Subject, IReadOnlyList<string> Services, string Load)
+{
+    /// <summary>Null if it has not passed, or if there was nothing to carry.</summary>
+    public static PassedTrial? Of(Trial? trial) => trial is { IsTried: true }
+        ? new(trial.Nodes, trial.Subject, ServiceLoad.Names(trial.Services), ServiceLoad.Digest(trial.Services))
+        : null;
+
     /// <summary>The trial in the words of a published run; null if there are none.</summary>
-    internal static Trial? Parse(CibWords words)
+    internal static PassedTrial? Parse(CibWords words)
     {
         var subject = words.List("trial");
         if (subject is not [var node, var kernel, ..] || words.List("carried") is not { Count: > 0 } services)
             return null;
         var tried = new TrialSubject(kernel, subject.ElementAtOrDefault(2)) { Update = words.Text("tried") };
-        return new(node, tried, services, IsDrained: false) { Step = TrialStep.Passed };
+        return new([node, .. words.List("also")], tried, services, words.Text("load") ?? "");
     }
 
-    internal string Text(int mostServices) =>
-        $"trial={CibText.List([Node, Subject.Kernel, Subject.Patch ?? ""])} "
-        + $"carried={CibText.List(Services.Take(mostServices))}"
-        + (Subject.Update is { } update ? $" tried={CibText.Escape(update)}" : "");
+    internal string Text(int mostNames) =>
+        $"trial={CibText.List([Nodes[0], Subject.Kernel, Subject.Patch ?? ""])} "
+        + $"carried={CibText.List(Services.Take(mostNames))}"
+        + (Subject.Update is { } update ? $" tried={CibText.Escape(update)}" : "")
+        + $" also={CibText.List(Nodes.Skip(1).Take(mostNames))} load={CibText.Escape(Load)}";
 }

@@ -3,15 +3,18 @@ namespace PcmkKpatch.Core.Runs;
 // Both messages are values of the private attribute kpatch-trial, so they never disturb the DC. An answer repeats the
 // id of its question. That proves that it is newer than the question, without any clock.
 
-/// <summary>What the node with the token asks a patched node: watch yourself, and say if you are healthy.</summary>
+/// <summary>What the node with the token asks the changed nodes: watch yourself, and say if you are healthy.</summary>
 /// <param name="Run">The run that asks.</param>
 /// <param name="Id">Differs for each question of that run.</param>
-/// <param name="Node">The patched node.</param>
-/// <param name="Subject">What it is expected to have.</param>
-public sealed record TrialQuestion(string Run, string Id, string Node, TrialSubject Subject)
+/// <param name="Nodes">The changed nodes.</param>
+/// <param name="Subject">What they are expected to have.</param>
+/// <param name="IsLast">The soak is over, so they also make sure that their services still run.</param>
+public sealed record TrialQuestion(
+    string Run, string Id, IReadOnlyList<string> Nodes, TrialSubject Subject, bool IsLast)
 {
-    public string Text => $"question run={CibText.Escape(Run)} id={CibText.Escape(Id)} node={CibText.Escape(Node)} "
-        + $"kernel={CibText.Escape(Subject.Kernel)} patch={CibText.Escape(Subject.Patch ?? "")}";
+    public string Text => $"question run={CibText.Escape(Run)} id={CibText.Escape(Id)} node={CibText.List(Nodes)} "
+        + $"kernel={CibText.Escape(Subject.Kernel)} patch={CibText.Escape(Subject.Patch ?? "")} "
+        + $"last={(IsLast ? "yes" : "no")}";
 
     /// <summary>The question that the holder of the token asks this node; null if there is none.</summary>
     /// <param name="node">This node.</param>
@@ -21,9 +24,9 @@ public sealed record TrialQuestion(string Run, string Id, string Node, TrialSubj
     {
         var text = messages.GetValueOrDefault(token.Node, "").Split(' ');
         var words = new CibWords(text);
-        return text[0] == "question" && words.Text("run") == token.Run && words.Text("node") == node
+        return text[0] == "question" && words.Text("run") == token.Run && words.List("node").Contains(node)
             && words.Text("id") is { } id && words.Text("kernel") is { } kernel
-            ? new(token.Run, id, node, new(kernel, words.Text("patch")))
+            ? new(token.Run, id, words.List("node"), new(kernel, words.Text("patch")), words.Text("last") == "yes")
             : null;
     }
 }
@@ -57,4 +60,11 @@ public sealed record TrialAnswer(string Run, string Id, string Boot, bool HasSub
 /// <param name="Subject">What is tried.</param>
 /// <param name="Baseline">What the node's health is compared with.</param>
 /// <param name="Problem">What it has found; null if it is healthy.</param>
-public sealed record TrialNotes(string Run, TrialSubject Subject, HealthBaseline Baseline, string? Problem);
+public sealed record TrialNotes(string Run, TrialSubject Subject, HealthBaseline Baseline, string? Problem)
+{
+    /// <summary>The last question for which the node has checked its services; null if there was none.</summary>
+    public string? Checked { get; init; }
+
+    /// <summary>It does not answer before this time since its boot, because a monitor is still to come.</summary>
+    public TimeSpan NotBefore { get; init; }
+}

@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Core.Runs;
 
 /// <summary>
-/// Must a patch or a kernel be tried under load before another node gets it, and where (law 12)? The run, the patched
+/// Which nodes have a change, and with which services has it been tried (law 12)? The run, the changed
 /// node and the command "plan" all ask this.
 /// </summary>
 /// <param name="view">The cluster.</param>
@@ -21,61 +21,29 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
         return whole.Concat(parts).FirstOrDefault(subject => FindPatched(node, subject).Count > 0);
     }
 
-    /// <summary>The trial for which this node waits. Null if no patched node has anything to carry.</summary>
-    /// <param name="node">The node that waits.</param>
-    /// <param name="subject">What <see cref="FindSubject"/> has returned.</param>
-    /// <param name="drain">What its drain will do. Null if it is drained already.</param>
-    public Trial? Plan(string node, TrialSubject subject, Forecast? drain)
-    {
-        var arrivals = drain is null ? [] : ServiceMap.Of(view).FindArrivals(drain);
-        return Choose(subject, FindPatched(node, subject), arrivals, patched => FindLoad(view, patched));
-    }
-
     /// <summary>
     /// The run of another node has failed, but the patch stays in force, and you have resumed the rollout. That node
     /// may not have had its whole soak. So it makes up for that, also with nothing to carry. The clocks of the nodes
     /// cannot tell whether it was the previous one, so each later run waits.
     /// </summary>
-    public Trial? PlanSoak(string node, TrialSubject subject) => FindPatched(node, subject)
-        .Where(patched => FindLastRun(patched) is { IsGood: false } last
-            && (subject.Patch is null || last.Patch == subject.Patch))
-        .Select(patched => new Trial(patched, subject, Services: [], IsDrained: false)).FirstOrDefault();
+    public bool IsSoakOwed(string node, TrialSubject subject) => FindPatched(node, subject).Any(patched =>
+        FindLastRun(patched) is { IsGood: false } last && (subject.Patch is null || last.Patch == subject.Patch));
 
-    /// <summary>Services that the drain moves to a patched node come first. Then what runs on one already.</summary>
-    /// <param name="subject">What is tried.</param>
-    /// <param name="patched">The nodes that have it.</param>
-    /// <param name="arrivals">The services that the drain moves, and their new nodes.</param>
-    /// <param name="findLoad">What runs on a node before the drain.</param>
-    public static Trial? Choose(
-        TrialSubject subject, IReadOnlyList<string> patched, IEnumerable<(string Service, string Node)> arrivals,
-        Func<string, IReadOnlyList<string>> findLoad)
-    {
-        var arriving = arrivals.ToLookup(arrival => arrival.Node, arrival => arrival.Service);
-        Trial? Busiest(Func<string, IEnumerable<string>> services, bool isDrained) => patched
-            .Select(node => new Trial(node, subject, [.. services(node).Order(StringComparer.Ordinal)], isDrained))
-            .Where(trial => trial.Services.Count > 0).MaxBy(trial => trial.Services.Count);
-        return Busiest(node => arriving[node], isDrained: true) ?? Busiest(findLoad, isDrained: false);
-    }
-
-    /// <summary>The services that run on that node. Clones count, but fence devices and our agent do not.</summary>
-    public static IReadOnlyList<string> FindLoad(ClusterView view, string node) =>
-    [
-        .. view.Resources.Where(r => r is { Active: true, Failed: false } && r.Nodes.Contains(node))
-            .Select(resource => ServiceMap.NameOf(resource, isPromoted: true)).OfType<string>().Distinct()
-            .Order(StringComparer.Ordinal),
-    ];
-
-    /// <summary>Another node is still to get what this one has, and nobody has tried it yet.</summary>
-    public bool IsAwaited(string node, TrialSubject subject) => FindPassed(subject) is null
-        && view.Nodes.Any(other => other.IsMember && other.Name != node && MayWait(other, subject));
+    /// <summary>Another node is still to get what this one has.</summary>
+    public bool IsAwaited(string node, TrialSubject subject) =>
+        view.Nodes.Any(other => other.IsMember && other.Name != node && MayWait(other, subject));
 
     /// <summary>
-    /// The trial that this rollout has had; null if there was none. The run that waited for it has published it. That
-    /// only counts while its node has the patch, so the next rollout of the same patch has a trial of its own.
+    /// The trials that this rollout has had. The runs that waited for them have published them. One only counts while
+    /// that node has the patch, so the next rollout of the same patch has trials of its own.
     /// </summary>
-    public Trial? FindPassed(TrialSubject subject) => view.Nodes.Where(node => Has(node, subject))
+    public IEnumerable<PassedTrial> FindPassed(TrialSubject subject) => view.Nodes.Where(node => Has(node, subject))
         .Select(node => FindLastRun(node.Name)).Where(run => run is { IsGood: true })
-        .Select(run => run!.Trial).FirstOrDefault(trial => trial?.Subject.Covers(subject) == true);
+        .Select(run => run!.Trial).OfType<PassedTrial>().Where(trial => trial.Subject.Covers(subject));
+
+    /// <summary>The changed nodes have carried exactly these services in a trial.</summary>
+    public bool HasPassed(TrialSubject subject, IReadOnlyList<string> load) =>
+        FindPassed(subject).Any(trial => trial.Load == ServiceLoad.Digest(load));
 
     /// <summary>The other nodes in service that have it.</summary>
     public IReadOnlyList<string> FindPatched(string node, TrialSubject subject) =>

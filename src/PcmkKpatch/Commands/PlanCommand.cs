@@ -133,10 +133,10 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             .ConvertAll(plan => plan with { Drain = drains.GetValueOrDefault(plan.Name) ?? plan.Drain });
         var trial = purpose != PlanPurpose.Rollout || view == Nothing
             ? null
-            : PlanTrial.Of(view, new TrialPlanner(view, known.Histories), nodes, rollout.Runs, policy);
+            : PlanTrial.Of(view, new TrialPlanner(view, known.Histories), nodes, rollout, policy);
         var withReboot = nodes.Exists(node => node.NewKernel is not null);
         var estimate = RolloutEstimate.Of(view, rollout.Order, known.Histories, policy, withReboot);
-        var ofTrial = trial?.Node is null ? TimeSpan.Zero : policy.Soak;
+        var ofTrial = (trial?.WaitingNodes.Count ?? 0) * policy.Soak;
         return report with
         {
             Order = rollout.Order,

@@ -55,6 +55,8 @@ internal static class PlanText
 
         if (report.Trial is { } trial)
             Print("Trial", trial.Summary);
+        if (report.Trial?.WithoutRefuge is { Count: > 0 } exposed)
+            Print("Refuge", $"none for {string.Join(", ", exposed)}: if the change is bad, no unchanged node is left");
         var source = report.EstimatedByHistory ? $"the last {report.EstimatedFrom}" : "the parameters";
         var nodes = report.Order.Count;
         var all = nodes > 1 ? $"; {Time(report.EstimatedSecondsOfAll)} for all {nodes}" : "";

@@ -98,7 +98,7 @@ internal sealed record ReportedRollout
     /// <summary>The interruptions of each service, as far as they are known. The most frequent come first.</summary>
     public required IReadOnlyList<ServiceDowntime> Interruptions { get; init; }
 
-    /// <summary>The trials under load that it has passed: usually one, or none if that was not possible.</summary>
+    /// <summary>The trials under load that it has passed: at most one for each node after the first.</summary>
     public IReadOnlyList<ReportedTrial> Trials => [.. Runs.Select(run => run.Trial).OfType<ReportedTrial>()];
 
     /// <summary>Who started its runs.</summary>
@@ -128,14 +128,18 @@ internal sealed record ServiceDowntime(string Service, int Times, double Seconds
 /// <param name="Now">The state of the node now, if it has no run in the last rollout; otherwise null.</param>
 internal sealed record ReportedNode(string Name, string? Word, double Seconds, double? AwaySeconds, string? Now);
 
-/// <param name="Node">The patched node.</param>
-/// <param name="Kernel">Its kernel.</param>
-/// <param name="Patch">Its patch; null if only the kernel was tried.</param>
-/// <param name="Services">What it has carried for soak, before another node got the same.</param>
-internal sealed record ReportedTrial(string Node, string Kernel, string? Patch, IReadOnlyList<string> Services)
+/// <param name="Nodes">The changed nodes.</param>
+/// <param name="Kernel">Their kernel.</param>
+/// <param name="Patch">Their patch; null if only the kernel was tried.</param>
+/// <param name="Services">What they have carried for soak, before another node got the same.</param>
+internal sealed record ReportedTrial(
+    IReadOnlyList<string> Nodes, string Kernel, string? Patch, IReadOnlyList<string> Services)
 {
+    /// <summary>The first of them.</summary>
+    public string Node => Nodes[0];
+
     public override string ToString() =>
-        $"{new TrialSubject(Kernel, Patch)} on {Node}, with {string.Join(", ", Services)}";
+        $"{new TrialSubject(Kernel, Patch)} on {string.Join(", ", Nodes)}, with {string.Join(", ", Services)}";
 }
 
 /// <param name="Name">The phase.</param>
@@ -254,7 +258,7 @@ internal sealed record ReportedRun
         Phases = [.. run.Phases.Select(phase => new ReportedPhase(
             phase.Name, (run.Summary.Began + phase.After).UtcDateTime, phase.Took.TotalSeconds))],
         Trial = run.Summary.Trial is { } trial
-            ? new(trial.Node, trial.Subject.Kernel, trial.Subject.Patch, trial.Services)
+            ? new(trial.Nodes, trial.Subject.Kernel, trial.Subject.Patch, trial.Services)
             : null,
         Moved = run.Summary.Drain.Moved,
         DownSeconds = ToSeconds(run.Summary.Drain.Downtimes),

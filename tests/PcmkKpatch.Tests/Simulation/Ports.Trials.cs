@@ -18,4 +18,9 @@ internal sealed partial class SimPorts
     TrialNotes? ITrials.ReadNotes() => Call("Trials.ReadNotes", () => node.TrialNotes);
 
     void ITrials.WriteNotes(TrialNotes notes) => Call("Trials.WriteNotes", () => node.TrialNotes = notes);
+
+    bool? ITrials.Monitor(ResourceView resource, TimeSpan limit) =>
+        Words("Trials.Monitor", () => null) is null && world.Cluster.Resources.CanBeMonitoredByHand
+            ? node.Running.ContainsKey(resource.Id) && !node.Dead.Contains(resource.Id)
+            : null;
 }

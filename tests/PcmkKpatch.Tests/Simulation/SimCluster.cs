@@ -93,6 +93,7 @@ internal sealed partial class SimCluster
             IsDcIdle = IsDcIdle(partition),
             Nodes = [.. _world.Nodes.Select(n => NodeView(partition, n))],
             Resources = Resources.View(partition),
+            Failures = Resources.ListFailures(partition),
         }.WithoutOldAttributes();
         _views[node] = (_version, view);
         return view;

@@ -197,6 +197,12 @@ internal sealed class SimNode
     /// <summary>The active resources with their roles.</summary>
     public Dictionary<string, string> Running { get; } = [];
 
+    /// <summary>Those of them that have died. The cluster has not noticed that yet.</summary>
+    public HashSet<string> Dead { get; } = [];
+
+    /// <summary>How often the cluster has noticed that.</summary>
+    public Dictionary<string, int> Restarts { get; } = [];
+
     /// <summary>The lockspaces of file systems that were mounted by hand.</summary>
     public List<string> MountedByHand { get; } = [];
 
@@ -286,6 +292,8 @@ internal sealed class SimNode
         BootedAt = _world.Now;
         Kernel = new SimKernel(_world, this, Disk.Boot.TakeKernel());
         Running.Clear();
+        Dead.Clear();
+        Restarts.Clear();
         MountedByHand.Clear();
         SharedNotMounted = false;
         SawAll = IsStarting = false;
@@ -341,6 +349,9 @@ internal sealed class SimNode
 
     public bool IsAnythingDue() =>
         PatchIsDue() || IsRebootDue() || CibSeenOnDisk?.ParsedUpdate?.IsOpenOn(Name) == true;
+
+    /// <summary>A replica only waits.</summary>
+    public bool Carries(string service) => Running.GetValueOrDefault(service) is "Started" or "Promoted";
 
     public bool HasShared => Running.ContainsKey(SimResources.FileSystem) && !SharedNotMounted;
 

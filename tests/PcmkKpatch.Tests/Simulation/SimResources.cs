@@ -161,6 +161,7 @@ internal sealed partial class SimResources(World world)
     private static void Run(SimNode node, SimResource resource, string role)
     {
         node.Running[resource.Id] = role;
+        node.Dead.Remove(resource.Id);
         if (role == "Promoted" || resource is { Kind: ResourceKind.Primitive, Fences: null })
             node.Kernel.ServiceStarts(resource.Id);
     }
@@ -369,6 +370,7 @@ internal sealed partial class SimResources(World world)
             FailCount = partition.Failed.Count(failed => failed.Id == resource.Id)
                 + (resource.Kind == ResourceKind.Promotable ? _failedPromotions : 0),
             Blocked = false,
+            MonitorInterval = MonitorInterval,
             IsClone = resource.Kind != ResourceKind.Primitive,
             Disabled = partition.Cib.Configuration.Disabled.Contains(resource.Id),
             Agent = resource.Id switch

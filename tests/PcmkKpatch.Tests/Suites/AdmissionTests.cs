@@ -312,6 +312,7 @@ public sealed class AdmissionTests
         var story = new Story(With(p => p with { Order = "nodea" }));
         story.AtPhase(story.A, Phase.Release, _ => story.A.FailingTool = (port, TimeSpan.MaxValue));
 
+        story.Until(() => story.Token.Node is "nodeb" or "nodec", "another node has the token").A.FailingTool = null;
         story.Until(() => story.World.Nodes.Count(node => node.PatchIsDue()) == 1, "the next one is patched");
     }
 

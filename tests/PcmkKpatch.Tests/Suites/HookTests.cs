@@ -186,7 +186,7 @@ public sealed class HookTests
             Is.All.EqualTo((verdict, boots, All)));
         Assert.That(story.A.Hook.Calls.Select(call => call.Variables["PCMK_KPATCH_TASK"]), Is.All.EqualTo("request"));
         Assert.That(story.World.Admin.Updates.Request, Is.Null);
-        Assert.That(nodes.Count(node => node.Disk.Last!.Trial is { IsTried: true }), Is.EqualTo(1));
+        Assert.That(nodes.Count(node => node.Disk.Last!.Trial is { IsTried: true }), Is.EqualTo(2));
     }
 
     [Test]

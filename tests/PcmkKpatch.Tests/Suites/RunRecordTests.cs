@@ -28,7 +28,7 @@ public sealed class RunRecordTests
                                 Phase.Gate,
                                 Phase.Standby,
                                 Phase.Drain,
-                                .. run.Node == story.B.Name ? [Phase.Trial] : (Phase[])[],
+                                .. run.Node != story.A.Name ? [Phase.Trial] : (Phase[])[],
                                 Phase.Load,
                                 Phase.Verify,
                                 Phase.Soak,

@@ -67,9 +67,9 @@ internal sealed class Story
         return this;
     }
 
-    public Story Until(Func<bool> condition, string what)
+    public Story Until(Func<bool> condition, string what, TimeSpan? within = null)
     {
-        Assert.That(World.RunUntil(condition, TimeSpan.FromMinutes(5)), Is.True, () =>
+        Assert.That(World.RunUntil(condition, within ?? TimeSpan.FromMinutes(5)), Is.True, () =>
             $"this never happened: {what}; {A} says: {A.Worker.LastMessage}\n{World.Trace}");
         return this;
     }

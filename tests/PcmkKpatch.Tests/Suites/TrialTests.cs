@@ -13,9 +13,13 @@ public sealed partial class TrialTests
     };
 
     [Test]
-    public void the_second_node_waits_drained_and_only_once_in_a_rollout()
+    public void a_node_waits_drained_but_only_if_a_service_is_new_to_the_patch()
     {
         var story = Begin(nodes: 3);
+        story.World.Admin.Configure("keeps the third node empty", c => c with
+        {
+            Bans = [("vip", "nodec"), ("app", "nodec"), ("db", "nodec")],
+        });
 
         story.UntilReported(story.B, "waiting until nodea has carried ");
         Assert.That(story.B.Worker.LastMessage, Does.EndWith(" with kpatch_5_14_0_362_1_1 for 30 s"));
@@ -155,7 +159,7 @@ public sealed partial class TrialTests
 
         story.UntilAllPatched();
 
-        Assert.That((story.B.Disk.Last!.Trial, third.Disk.Last!.Trial?.Node), Is.EqualTo(((Trial?)null, story.B.Name)));
+        Assert.That((story.B.Disk.Last!.Trial, third.Disk.Last!.Trial?.IsTried), Is.EqualTo(((Trial?)null, true)));
     }
 
     [Test]
@@ -167,7 +171,8 @@ public sealed partial class TrialTests
             story.World.Admin.Disable(service);
         story.UntilAllPatched();
 
-        Assert.That(story.B.Disk.Last!.Trial?.Services, Is.EqualTo(disabled == 1 ? ["app", "db"] : (string[]?)null));
+        string[] left = disabled == 1 ? ["app", "db", "db (as promoted)"] : [];
+        Assert.That(story.B.Disk.Last!.Trial?.Services, Is.EqualTo(left));
     }
 
     [Test]
@@ -241,7 +246,7 @@ public sealed partial class TrialTests
         Assert.That(story.B.Kernel.Running, Is.EqualTo(SimKernel.Release));
         story.UntilAllPatched();
 
-        Assert.That(story.World.Laws.Marks["phase Trial"], Is.EqualTo(1));
+        Assert.That(story.World.Laws.Marks["phase Trial"], Is.EqualTo(2));
         Assert.That(story.B.Disk.Last!.Trial!.Subject.Patch, hasPatch ? Is.Not.Null : Is.Null);
     }
 

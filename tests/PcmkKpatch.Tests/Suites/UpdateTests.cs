@@ -57,7 +57,7 @@ public sealed partial class UpdateTests
         story.UntilEnded();
 
         var trials = story.World.Nodes.Select(node => node.Disk.Last!.Trial).Where(trial => trial is { IsTried: true });
-        Assert.That(trials.Select(trial => trial!.Subject.Update), Is.EqualTo(["update2"]));
+        Assert.That(trials.Select(trial => trial!.Subject.Update), Is.EqualTo(["update2", "update2"]));
         Assert.That(story.World.Nodes.Select(node => node.Disk.Last!.Verdict), Is.All.EqualTo(Verdict.Rebooted));
     }
 

@@ -261,7 +261,12 @@ internal sealed class ReleasedFormatTests(string commit)
                 phase => new PhaseStart(EnumText.Parse<Phase>(phase.Name)!.Value, summary.Began + phase.After)),
         ],
         DrainRecord = summary.Drain,
-        Trial = summary.Trial,
+        Trial = summary.Trial is { } trial
+            ? new([.. trial.Nodes.Select(node => new Carrier(node, true))], trial.Subject, trial.Services, true)
+            {
+                Step = TrialStep.Passed,
+            }
+            : null,
         Evidence = summary.Evidence,
     };
 

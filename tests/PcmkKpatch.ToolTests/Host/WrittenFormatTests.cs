@@ -27,7 +27,10 @@ internal sealed class WrittenFormatTests
         Timeline = [new(Phase.Gate, s_now), new(Phase.Load, s_now.AddSeconds(12.5))],
         TimesPostponed = 2,
         Evidence = [Odd, "second"],
-        Trial = new("n2", s_subject, ["db", "web"], IsDrained: true) { Step = TrialStep.Passed },
+        Trial = new([new("n2", true), new("n3", true)], s_subject, ["db", "web"], IsDrained: true)
+        {
+            Step = TrialStep.Passed,
+        },
         DrainRecord = new()
         {
             DrainTime = TimeSpan.FromSeconds(3.5),
@@ -75,14 +78,13 @@ internal sealed class WrittenFormatTests
         [$"probation-{PatchProbation.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PatchProbation),
         [$"fallback-{Fallback.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Fallback),
         ["package-2"] = () => JsonShape.Describe(Records.Default.PackageAnswer),
-        ["trial-notes-2"] = () => JsonShape.Describe(Records.Default.TrialNotes),
+        ["trial-notes-3"] = () => JsonShape.Describe(Records.Default.TrialNotes),
         ["journal-1"] = WriteJournal,
         ["first-seen-1"] = () => [s_seen.Lines.TrimEnd()],
         ["token-2"] = WriteTokens,
         ["hold-1"] = () => [Hold.Of("n1", s_now, Odd, "anna").Text, Hold.Of(null, null, "", null).Text],
         ["rehearsal-1"] = () => [RehearsalRequest.Of("r1", ["n1", "n2"], Odd, s_now).Text],
-        ["history-1"] = () => [NodeHistory.Text("n1", [s_run, Runs.Full])],
-        ["history-2"] = () => [NodeHistory.Text("n1", [s_update])],
+        ["history-3"] = () => [NodeHistory.Text("n1", [s_update, s_run, Runs.Full])],
         [$"packages-{PreparedUpdate.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PreparedUpdate),
         ["approved-1"] = WriteApproval,
         ["update-1"] = WriteUpdates,
@@ -104,9 +106,9 @@ internal sealed class WrittenFormatTests
                 s_reboot.TextOf(Views.Kernel with { Release = "6.1" })],
         ["kpatch-packages-1"] = WritePackages,
         ["kpatch-findings-1"] = WriteFindings,
-        ["kpatch-trial-1"] = () =>
+        ["kpatch-trial-2"] = () =>
         [
-            new TrialQuestion("run-1", "7", "n2", s_subject).Text,
+            new TrialQuestion("run-1", "7", ["n2", "n3"], s_subject, IsLast: true).Text,
             new TrialAnswer("run-1", "7", Boot, HasSubject: true, Odd).Text,
             new TrialAnswer("run-1", "7", Boot, HasSubject: false, null).Text,
         ],

@@ -83,7 +83,7 @@ internal sealed class OtherRunTests : IDisposable
     public void a_monitor_starts_the_worker_if_that_run_asks_this_node(string run, string node, bool starts)
     {
         _box.Mounts += "p=/sys/kernel/livepatch/p; mkdir -p $p; echo 1 >$p/enabled; echo 0 >$p/transition";
-        Publishes(AttributeNames.Trial, new TrialQuestion(run, "1", node, new("5.14.0-1", "p")).Text);
+        Publishes(AttributeNames.Trial, new TrialQuestion(run, "1", [node], new("5.14.0-1", "p"), false).Text);
         _box.Act("start");
         _box.Started();
 

@@ -30,17 +30,20 @@ internal sealed partial class PlanTests
     }
 
     [Test]
-    public void a_trial_that_is_done_is_not_planned_again()
+    public void a_trial_with_other_services_does_not_count()
     {
-        var trial = new Trial("n2", new("5.14.0-1", "kpatch_1_2"), ["web"], true) { Step = TrialStep.Passed };
+        var trial = new Trial([new("n2", true)], new("5.14.0-1", "kpatch_1_2"), ["web"], true)
+        {
+            Step = TrialStep.Passed,
+        };
         var run = Runs.Full with { Node = "n3", Verdict = Verdict.Patched, Trial = trial };
         _cib.SetProperty(CibHistory.IdOf("n3"), NodeHistory.Text("n3", [run]));
         _cib.Publish("n3", ("kpatch-patch", "kpatch_1_2"));
 
-        Assert.That(Plan().Output, Does.Contain("\nTrial    done: n2 has carried web with kpatch_1_2\n"));
+        Assert.That(Plan().Output, Does.Contain("\nTrial    n3 carries "));
     }
 
-    [TestCase("drain=none\n", "due", "none: with drain=none")]
+    [TestCase("drain=none\n", "due", "each node is watched with its services")]
     [TestCase("", "idle", "none, because only one node gets the patch")]
     public void the_plan_says_why_there_is_no_trial(string parameter, string other, string text)
     {

@@ -262,7 +262,8 @@ internal sealed partial class ReportTests : IDisposable
         var second = Reports.Run("n2", Reports.Begin.AddMinutes(2), Verdict.Patched, "run-2", "n1");
         var subject = new TrialSubject(second.Patch!.Release, second.Patch.Name);
         Tell("n1", Reports.Run("n1", Reports.Begin, Verdict.Patched, "run-1", "n2"));
-        Tell("n2", second with { Trial = new Trial("n1", subject, ["db", "web"], true) { Step = TrialStep.Passed } });
+        var passed = new Trial([new("n1", true)], subject, ["db", "web"], true) { Step = TrialStep.Passed };
+        Tell("n2", second with { Trial = passed });
 
         using var report = Json();
         var trial = report.RootElement.GetProperty("rollouts")[0].GetProperty("trials")[0];

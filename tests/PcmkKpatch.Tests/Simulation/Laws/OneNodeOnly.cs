@@ -1,16 +1,17 @@
 namespace PcmkKpatch.Tests.Simulation.Laws;
 
 /// <summary>
-/// Law 12. No node loads a patch before the previous node has survived its whole soak with it. And if a node that a run
-/// has patched carries anything, no other node loads that patch before some node has carried a service with it for
-/// soak. The same holds for a new kernel. Not checked: runs by hand, and a run whose token was overwritten.
+/// Law 12. No node loads a patch before the previous node has survived its whole soak with it. And no drained node
+/// loads it before each service on a node that a run has patched has run with it for soak. A primary is a service of
+/// its own. The same holds for a new kernel and an update. Not checked: runs by hand, and a run whose token was
+/// overwritten.
 /// </summary>
 internal sealed class OneNodeOnly(World world) : Law(world)
 {
     // What a run has put on each node in its current boot: a patch, a kernel, or the id of an update.
     private readonly List<Change> _changes = [];
     private readonly Dictionary<(SimNode Node, string Subject, string Service), TimeSpan> _carriedSince = [];
-    private readonly Dictionary<string, TimeSpan> _longestCarried = [];
+    private readonly Dictionary<(string Subject, string Service), TimeSpan> _longestCarried = [];
     private readonly Dictionary<SimNode, TimeSpan> _tickBegan = [];
     private readonly Dictionary<SimNode, TimeSpan> _decidedAt = [];
     private readonly HashSet<string> _overwritten = [];
@@ -66,12 +67,12 @@ internal sealed class OneNodeOnly(World world) : Law(world)
 
     private void NoteServices(SimNode node, string subject, TimeSpan until)
     {
-        foreach (var service in node.Running.Keys.Where(IsService))
+        foreach (var service in ServicesOn(node))
         {
             _carriedSince.TryAdd((node, subject, service), World.Now);
             var time = until - _carriedSince[(node, subject, service)];
-            if (time > _longestCarried.GetValueOrDefault(subject))
-                _longestCarried[subject] = time;
+            if (time > _longestCarried.GetValueOrDefault((subject, service)))
+                _longestCarried[(subject, service)] = time;
         }
     }
 
@@ -83,12 +84,15 @@ internal sealed class OneNodeOnly(World world) : Law(world)
             return;
         if (others is [.., var previous] && World.Now - previous.At < Min(previous.Run.Policy.Soak, run.Policy.Soak))
             Violated($"{node} gets {subject} before {previous.Node} has had its whole soak with it");
-        var carrier = others.Find(other => _carriedSince.Any(carried =>
-            (carried.Key.Node, carried.Key.Subject) == (other.Node, subject) && carried.Value < _decidedAt[node]));
+        if (run.NewKernel is null && run.Policy.Drain != DrainMode.Standby)
+            return;
         var soak = others.Select(other => other.Run.Policy.Soak).Append(run.Policy.Soak).Min();
-        var isDrained = run.NewKernel is not null || run.Policy.Drain == DrainMode.Standby;
-        if (isDrained && carrier is not null && _longestCarried[subject] < soak)
-            Violated($"{node} gets {subject} before {carrier.Node} has carried a service with it for soak");
+        foreach (var ((carrier, _, service), since) in _carriedSince.Where(carried => carried.Key.Subject == subject))
+        {
+            if (others.Exists(other => other.Node == carrier) && since < _decidedAt[node]
+                && _longestCarried[(subject, service)] < soak)
+                Violated($"{node} gets {subject} before {carrier} has carried {service} with it for soak");
+        }
     }
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
@@ -96,8 +100,11 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     private static bool IsService(string id) =>
         id != SimResources.Agent && !id.StartsWith("fence-", StringComparison.Ordinal);
 
+    private static IEnumerable<string> ServicesOn(SimNode node) => node.Running.Keys.Where(IsService)
+        .Concat(node.Running.Where(one => one.Value == "Promoted").Select(one => $"the primary of {one.Key}"));
+
     private static bool Carries(SimNode node, string subject, string service) =>
-        Has(node, subject) && node.Running.ContainsKey(service);
+        Has(node, subject) && ServicesOn(node).Contains(service);
 
     // Some kernels keep a patch beneath a newer one. No service runs its code there, so that node cannot try it.
     private static bool Has(SimNode node, string subject) => node.PoweredOn && (node.Kernel.Running == subject

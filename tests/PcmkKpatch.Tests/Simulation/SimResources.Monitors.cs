@@ -1,0 +1,33 @@
+namespace PcmkKpatch.Tests.Simulation;
+
+/// <summary>Services that die, and the failures that the cluster counts.</summary>
+internal sealed partial class SimResources
+{
+    private const int Infinity = 1_000_000;
+
+    public TimeSpan MonitorInterval { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>If not, a monitor by hand has no clear result.</summary>
+    public bool CanBeMonitoredByHand { get; set; } = true;
+
+    /// <summary>In the worst case, its monitor has just run.</summary>
+    public void Kill(SimNode node, string id)
+    {
+        world.Trace.Note(world.Now, node.Name, "loses", id);
+        node.Dead.Add(id);
+        node.After(MonitorInterval, () =>
+        {
+            if (!node.Dead.Remove(id) || !node.Running.ContainsKey(id) || node.Partition is not { } partition)
+                return;
+            node.Restarts[id] = node.Restarts.GetValueOrDefault(id) + 1;
+            world.Cluster.Changed(partition);
+        });
+    }
+
+    public List<FailCount> ListFailures(Partition partition) =>
+    [
+        .. partition.Failed.Select(failed => new FailCount(failed.Id, failed.Node.Name, Infinity, Infinity)),
+        .. partition.Members.SelectMany(
+            node => node.Restarts, (node, count) => new FailCount(count.Key, node.Name, count.Value, Infinity)),
+    ];
+}

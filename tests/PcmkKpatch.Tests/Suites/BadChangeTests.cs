@@ -1,0 +1,82 @@
+using NUnit.Framework;
+using PcmkKpatch.Tests.Simulation;
+
+namespace PcmkKpatch.Tests.Suites;
+
+/// <summary>Laws 10 and 12: a change that only harms one service stops early, and leaves it a refuge.</summary>
+public sealed class BadChangeTests
+{
+    private static readonly Policy s_policy = Parameters.Defaults with { Order = Timing.Policy.Order };
+    private static readonly TimeSpan s_long = TimeSpan.FromHours(1);
+
+    public enum Change
+    {
+        Patch,
+        Kernel,
+        Update,
+    }
+
+    [Test]
+    public void a_service_survives_a_change_before_its_last_node_gets_it(
+        [Values(2, 3, 4, 5)] int nodes, [Values] Change change, [Values] Harm harm,
+        [Values("app", "vip")] string service)
+    {
+        var (story, bad) = Begin(nodes, change, service, harm, seconds: service == "app" ? 20 : 55);
+
+        story.Until(() => story.Token.State is TokenState.Halted or TokenState.Parked, "it stops", s_long);
+
+        Assert.That(story.World.Nodes.Where(node => node.BootCount == 1 && !bad.IsOn(node)), Is.Not.Empty);
+    }
+
+    [Test]
+    public void a_service_that_dies_is_noticed_although_its_monitor_comes_after_the_soak([Values] bool byHand)
+    {
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Die, seconds: 20);
+        story.World.Cluster.Resources.MonitorInterval = TimeSpan.FromMinutes(4);
+        story.World.Cluster.Resources.CanBeMonitoredByHand = byHand;
+
+        story.Until(() => story.B.Disk.Last is not null, "the second run ends", s_long);
+
+        Assert.That((story.B.Disk.Last!.Verdict, bad.IsOn(story.B)), Is.EqualTo((Verdict.TrialFailed, false)));
+        Assert.That(story.B.Disk.Last.Reason, Does.Contain("app").And.Not.Contain("vip"));
+    }
+
+    [Test]
+    public void a_good_change_costs_each_node_at_most_one_soak([Values(2, 3, 5)] int nodes, [Values] Change change)
+    {
+        var (story, _) = Begin(nodes, change, "nothing", Harm.Crash, seconds: 0);
+        story.World.Cluster.Resources.MonitorInterval = TimeSpan.FromMinutes(4);
+
+        story.Until(() => Simulation.Laws.Ending.AllPatched(story.World), "all have it", s_long);
+
+        var longest = s_policy.Soak + TimeSpan.FromSeconds(5);
+        Assert.That(story.World.Nodes.Select(node => node.Disk.Last!.TrialTime), Is.All.AtMost(longest));
+    }
+
+    // The service runs on the last node, vip or app on the second, and the primary on the first.
+    private static (Story Story, BadChange Bad) Begin(
+        int nodes, Change change, string service, Harm harm, int seconds, Policy? policy = null)
+    {
+        policy = (policy ?? s_policy) with { Reboot = change == Change.Kernel ? KernelReboot.Yes : KernelReboot.No };
+        var options = new WorldOptions { Nodes = nodes, Policy = policy, Times = WorkerTimes.Default };
+        var story = change == Change.Kernel ? Story.WithNewKernel(options) : new Story(options);
+        var world = story.World;
+        foreach (var id in (string[])["vip", "app"])
+        {
+            world.Nodes.ForEach(node => node.Running.Remove(id));
+            (id == service ? world.Nodes[^1] : story.B).Running[id] = "Started";
+        }
+
+        if (change != Change.Patch)
+            world.Nodes.ForEach(node => node.Disk.Installed = node.Disk.InstalledForNewer = null);
+        if (change == Change.Update)
+            world.Admin.Updates.Place(SimKernel.Release);
+        bool IsOn(SimNode node) => change switch
+        {
+            Change.Patch => node.Kernel.HasInForce(SimDisk.Patch(1).Name),
+            Change.Kernel => node.Kernel.Running == SimKernel.NewerRelease,
+            _ => node.Packages.Completed is not null,
+        };
+        return (story, new BadChange(world, IsOn, service, harm, TimeSpan.FromSeconds(seconds)).Begin());
+    }
+}
