@@ -142,8 +142,7 @@ public static partial class Catalogue
     public static readonly IssueKind TokenParked = new(
         "token.parked",
         "{node} has been parked since {since}: {reason}",
-        "on {node}, see: journalctl -k -b. Bring all other nodes online, then run on {node}: systemctl reboot. Only if "
-            + "you trust its kernel, run there instead: pcmk-kpatch abort")
+        "see what to do: pcmk-kpatch status")
     { IsReportedElsewhere = true, ActionRequired = true };
 
     public static readonly IssueKind TokenHalted = new(

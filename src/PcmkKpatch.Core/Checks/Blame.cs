@@ -21,6 +21,10 @@ public static class Blame
         _ => token.Node,
     };
 
+    /// <summary>The run of another node has halted the rollout, because this one has failed in its trial.</summary>
+    public static bool HasFailedInTrial(Token? token, string node) =>
+        FindFailedNode(token) == node && token!.Node != node;
+
     /// <summary>The node only waits for what the token, or a quarantine in the CIB, says already.</summary>
     public static bool IsOnlyWaiting(NodeState state) => OfOtherNode.Any(kind => kind.Id == state.Cause);
 

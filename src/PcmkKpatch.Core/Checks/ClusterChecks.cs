@@ -66,7 +66,7 @@ public static class TokenChecks
                 break;
             case TokenState.Parked:
                 var parked = Catalogue.TokenParked.With(token.Node, token.Since, token.Reason);
-                yield return parked with { Remedy = ParkedAdvice.Find(token.Node, token.Reason) };
+                yield return parked with { Remedy = ParkedAdvice.Find(token) };
                 break;
             case TokenState.Halted:
                 var halted = Catalogue.TokenHalted.With(token.Node, token.Since, token.Reason);

@@ -1,43 +1,62 @@
 namespace PcmkKpatch.Core.Checks;
 
-/// <summary>What to do with a parked node. A reboot is the usual way out, but not always safe or useful.</summary>
+/// <summary>
+/// What to do with a parked node: one command, which is safe where you read it. A reboot is the usual way out, but not
+/// always safe or useful.
+/// </summary>
 public static class ParkedAdvice
 {
     /// <summary>The reason begins with this if the packages of an update are not as they should be.</summary>
     public const string AfterUpdate = "the update has failed: ";
 
     private const string NotRebooted = "; not rebooted, because ";
+    private const string Staying = "; its services stay there, because ";
 
     /// <summary>The reason of a run whose rollback this issue prevents.</summary>
     public static string DescribeRefusedRollback(string reason, Issue issue) => $"{reason}{NotRebooted}{issue}";
 
-    /// <param name="node">The parked node.</param>
-    /// <param name="reason">Why it is parked.</param>
+    /// <summary>The reason of a run, with the issue that keeps the services on its node if there is one.</summary>
+    public static string DescribeStay(string reason, string issue) => issue == "" ? reason : reason + Staying + issue;
+
+    /// <param name="token">The token of the parked node.</param>
     /// <param name="view">The cluster. Null if the advice must not change with it, as in a notice.</param>
-    public static string Find(string node, string reason, ClusterView? view = null)
+    /// <param name="isUpdateRequested">The other nodes are still to get an update.</param>
+    public static string Find(Token token, ClusterView? view = null, bool isUpdateRequested = true)
     {
+        var (node, reason) = (token.Node, token.Reason);
         if (reason.StartsWith(AfterUpdate, StringComparison.Ordinal))
+            return $"fix that cause, and repeat the update. On {node}: pcmk-kpatch update --repair";
+        if (token.Use == TokenUse.Update)
+            return FindAfterBadUpdate(node, isUpdateRequested);
+        if (FindObstacle(node, reason, view) is { } obstacle)
+            return $"do not reboot {node} yet, because that is not safe. {obstacle}";
+        if (StartsSameKernel(reason))
         {
-            return $"on {node}, fix the cause, and run a failed scriptlet again with dnf reinstall. Then return it to "
-                + "service, and let it finish its update: pcmk-kpatch abort && pcmk-kpatch resume";
+            return $"make the former kernel of {node} the default with grubby, or choose it at the console. Then "
+                + $"reboot it: {HowToReboot(node, view)}";
         }
 
-        var reboot = $"on {node}: systemctl reboot. Only if you trust its kernel, run there instead: pcmk-kpatch abort";
-        if (FindObstacle(node, reason, view) is { } obstacle)
-            return $"do not reboot {node} yet, because that is not safe. {obstacle}. After that, run {reboot}";
-        var look = $"on {node}, see what its kernel has reported: journalctl -k -b";
-        if (StartsSameKernel(reason))
-            look += ". Make its former kernel the default: grubby --set-default /boot/vmlinuz-RELEASE";
-        return view is null
-            ? $"{look}. Bring all other nodes online, then run {reboot}"
-            : $"{look}. Then run {reboot}";
+        var when = view is null ? "when all other nodes are online, " : "";
+        return $"{when}reboot {node}. It then returns to service by itself: {HowToReboot(node, view)}";
     }
+
+    // A reboot would return the node to service with the same packages.
+    private static string FindAfterBadUpdate(string node, bool isRequested) => isRequested
+        ? $"leave {node} parked, and withdraw the update, so that no other node gets it: pcmk-kpatch update --cancel"
+        : $"{node} keeps its new packages. Downgrade or replace the bad one there. Only after that, return the node "
+            + $"to service. On {node}: pcmk-kpatch abort";
+
+    // On another node, the plain command would reboot the one that has the services.
+    private static string HowToReboot(string node, ClusterView? view) =>
+        view?.LocalNode == node ? "systemctl reboot" : $"ssh {node} systemctl reboot";
 
     // What to do before a reboot. Null if nothing is known to be in its way.
     private static string? FindObstacle(string node, string reason, ClusterView? view)
     {
         if (view is not null && ClusterChecks.Check(view).FirstOrDefault() is { } issue)
             return $"First fix that {issue.Why}: {issue.Remedy}";
+        if (reason.Contains(Staying, StringComparison.Ordinal))
+            return "Let another node run its services. They then leave by themselves. To see them: crm_mon -1rf";
         if (!reason.Contains(NotRebooted, StringComparison.Ordinal))
             return null;
         // Only the id is taken from the reason. Root types what is shown, so the words come from the catalogue.
@@ -51,7 +70,8 @@ public static class ParkedAdvice
             : kind.Remedy;
         var isComplete = remedy.Length > 0 && !remedy.Contains('{', StringComparison.Ordinal);
         return "First fix what has prevented its rollback"
-            + (isComplete ? $": {remedy}" : $". To see how, run on {node}: pcmk-kpatch check");
+            + (isComplete ? $": {remedy}" : $". To see how, run on {node}: pcmk-kpatch check")
+            + $". After that, reboot {node}";
     }
 
     // A node that has crashed is only parked if it runs its new kernel again.

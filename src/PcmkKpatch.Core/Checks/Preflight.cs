@@ -41,11 +41,11 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
 
         // Is it this node's turn?
         new(Scope.Cluster, Stage.Acquire, on => on.CheckToken()),
-        new(Scope.Cluster, Always, on => ClusterChecks.Check(on.Cluster)),
+        new(Scope.Cluster, Always | Stage.Evacuation, on => ClusterChecks.Check(on.Cluster)),
         new(Scope.Cluster, Stage.Acquire, on => Compatibility.FirstReleaseNodes.Check(on.Token, on.Cluster)),
         new(Scope.Cluster, Stage.Acquire, on => AgentChecks.CheckStarted(on.Cluster)),
         new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckParameterNames()),
-        new(Scope.ThisNode, Stage.Acquire, on => on.CheckStandby()),
+        new(Scope.ThisNode, Stage.Acquire | Stage.Evacuation, on => on.CheckStandby()),
         new(Scope.Patch, Always, on => on.CheckQuarantine(on.Patch!)),
         new(Scope.Patch, Stage.Acquire, on => FleetChecks.CheckOthersHavePublished(on.Cluster)),
         new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckRehearsal()),
@@ -54,17 +54,17 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         // What would follow if this node was drained, or crashed?
         new(Scope.Reboot, Stage.Gate | Stage.Load, on => RebootSafety.Check(on.Ports, on.Cluster, on.Node, on.Drain)),
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckReturn()),
-        new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckHana()),
+        new(Scope.Node, Stage.Acquire | Stage.Gate | Stage.Evacuation, on => on.CheckHana()),
         new(Scope.Node, Stage.Gate, on => ReplicaChecks.CheckLockFile(on.Node, on.Cluster, on.Policy, on.Drain)),
-        new(Scope.Node, Stage.Risk, on => on.CheckOthers()),
+        new(Scope.Node, Stage.Risk | Stage.Evacuation, on => on.CheckOthers()),
         new(Scope.Node, Stage.Risk, on => on.CheckFencing()),
         new(Scope.Node, Stage.Risk, on => QuorumChecks.Check(on.Ports.Forecast, on.Cluster)),
-        new(Scope.Node, Stage.Risk, on => on.WithCause(on.CheckDrain())),
+        new(Scope.Node, Stage.Risk | Stage.Evacuation, on => on.WithCause(on.CheckDrain())),
         new(Scope.Node, Stage.Risk, on => on.WithCause(on.CheckLoss())),
         new(Scope.Node, Stage.Risk, on => on.CheckMoves()),
         new(Scope.Cluster, Stage.Risk, on => DriftChecks.Check(on.Cluster, on.Now.Wall)),
         new(Scope.Node, Stage.Risk, on => MixtureChecks.Check(on.Node, on.Cluster)),
-        new(Scope.ThisNode, Stage.Risk, on => on.CheckLockspaces()),
+        new(Scope.ThisNode, Stage.Risk | Stage.Evacuation, on => on.CheckLockspaces()),
         new(Scope.ThisNode, Stage.Risk, on => on.CheckRollback()),
 
         // Your own programs come last, because they may take long.
@@ -151,6 +151,19 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         }
 
         return (null, warnings);
+    }
+
+    /// <summary>
+    /// Why the services must stay on this node, which has failed. Null if they may leave. It may stay drained for days,
+    /// so no service may stop, whatever you allow for a run. But it need not wait for a node that is down.
+    /// </summary>
+    public Issue? FindWhyNoEvacuation()
+    {
+        var on = this with { Policy = Policy with { AllowStranded = "" }, Drain = DrainMode.Standby };
+        string[] stops = [Catalogue.DrainStranded.Id, Catalogue.DrainCapacity.Id, Catalogue.DrainFailedElsewhere.Id];
+        string[] harmless = [Catalogue.ClusterMemberOffline.Id, Catalogue.DrainForecastBusy.Id];
+        return s_checks.Where(check => check.Stages.HasFlag(Stage.Evacuation)).SelectMany(on.Find).FirstOrDefault(one =>
+            stops.Contains(one.Id) || (!harmless.Contains(one.Id) && on.Levels.LevelOf(one) == GateLevel.Refuse));
     }
 
     /// <summary>All issues that the checks of a scope find, whatever their level.</summary>

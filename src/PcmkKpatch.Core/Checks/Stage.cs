@@ -17,6 +17,9 @@ public enum Stage
 
     /// <summary>Right before the reboot or the load.</summary>
     Load = 8,
+
+    /// <summary>Before the services leave a node that has failed.</summary>
+    Evacuation = 16,
 }
 
 /// <summary>What a check is about, and so who can ask it.</summary>

@@ -20,4 +20,10 @@ public interface ITrials
     /// <summary>Runs the monitor of a resource on this node, without the cluster. Does not throw.</summary>
     /// <returns>Whether the resource runs. Null if that is not certain.</returns>
     bool? Monitor(ResourceView resource, TimeSpan limit);
+
+    /// <summary>Pacemaker does not run these resources on these nodes, as if they had failed there too often.</summary>
+    void KeepAway(IReadOnlyList<string> resources, IReadOnlyList<string> nodes);
+
+    /// <summary>Ends that for all resources and nodes. Their real failures stay.</summary>
+    void EndKeepAway();
 }

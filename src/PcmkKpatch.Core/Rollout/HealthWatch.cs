@@ -30,9 +30,14 @@ internal sealed class HealthWatch(IHealth health, IKernel kernel, StopReasons st
     }
 
     /// <summary>The same, and your own health_check.</summary>
-    public HealthResult Check(Run run)
+    /// <param name="run">The run.</param>
+    /// <param name="view">The cluster, if a service that has failed on this node counts, too.</param>
+    public HealthResult Check(Run run, ClusterView? view = null)
     {
         var result = CheckKernel(run);
+        if (view is not null && run.Rehearsal is null
+            && new ServiceLoad(view, [run.Node]).FindFailure(run.FailureBaseline) is var (_, services))
+            return result with { Problems = [.. result.Problems, new($"{services} has failed on {run.Node}")] };
         return RunProgram(run) is { } problem ? result with { Problems = [.. result.Problems, problem] } : result;
     }
 

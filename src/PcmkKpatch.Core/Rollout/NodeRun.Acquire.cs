@@ -22,8 +22,15 @@ public sealed partial class NodeRun
                 ? Recover(run, token: null, "in the standby of pcmk-kpatch, but without a run")
                 : StepResult.Done("the agent is stopped on this node");
 
+        run = run with { Policy = policy };
+        return ParkAfterTrial(run, token) ?? AcquireForWork(run, token);
+    }
+
+    private StepResult AcquireForWork(Run run, Token? token)
+    {
+        var policy = run.Policy;
         // A requested rehearsal comes first. It does not matter whether a patch is due.
-        run = WithRequestedRehearsal(run with { Policy = policy });
+        run = WithRequestedRehearsal(run);
         new UpdatePreparation(ports, clock).Step(policy);
         var kernel = ports.Kernel.Read();
         var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, ports) : [new DueTask()];

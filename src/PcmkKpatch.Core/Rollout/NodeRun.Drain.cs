@@ -83,6 +83,8 @@ public sealed partial class NodeRun
     // The node is drained, or does not have to be.
     private StepResult ContinueDrained(Run run, ClusterView view)
     {
+        if (run.Evacuation == Evacuation.Begun)
+            return GoTo(run, Phase.Parked);
         run = run with { DrainRecord = DrainRecord.AfterDrain(run, view, Now, ReadDowntimes) };
         if (run.Phase == Phase.Drain && WaitAfterDrain(run, view) is { } wait)
             return wait;
@@ -168,6 +170,8 @@ public sealed partial class NodeRun
         // The standby can reappear after a partition heals, because the other side still had it.
         if (view.Local is { Online: true, Pending: false, Standby: true } && ports.Cluster.ReadStandby().IsOurs)
             return GoTo(run, Phase.Unstandby);
+        if (EndSteeringIfIdle(run, view) is { } steered)
+            return steered;
         var missing = FindMissing(run, view);
         var poll = missing is null ? s_idlePoll : PollWhileMoving(Elapsed(run));
         // This is asked last, because it starts processes.
@@ -175,7 +179,7 @@ public sealed partial class NodeRun
         if (missing is null)
         {
             run = DrainRecord.AfterReturn(run, view, Now, ReadDowntimes);
-            return WaitForPrimary(run, view) ?? EndConfirm(run);
+            return WaitForPrimary(run, view) ?? EndConfirm(run, view);
         }
 
         if (IsOverdue(run))
@@ -213,12 +217,15 @@ public sealed partial class NodeRun
         var hadResources = run.ResourceBaseline.Values.Any(before => before.Nodes?.Contains(run.Node) == true);
         if (local.Standby && (!run.FoundInStandby || hadResources))
             return null;
+        // What is missing on the failed node will not return. And that node needs the token for its services to leave.
+        if (run.Verdict == Verdict.TrialFailed && !view.Nodes.Any(node => node.IsLost))
+            return null;
         var missing = Baseline.Missing(run.ResourceBaseline, view);
         return missing.Count > 0 ? string.Join("; ", missing) : null;
     }
 
     // The resources are back. Check once more whether the node is healthy under its load.
-    private StepResult EndConfirm(Run run)
+    private StepResult EndConfirm(Run run, ClusterView view)
     {
         // While the node was down, you may have released its token. Ask only now: before the node has joined, it
         // reads the old CIB from its disk.
@@ -232,7 +239,7 @@ public sealed partial class NodeRun
 
         if (!run.Verdict.IsSuccessOrRehearsed())
             return GoToNext(run);
-        var health = Watch.Check(run);
+        var health = Watch.Check(run, view);
         run = Watch.Note(run, health);
         if (health.Problems.Count == 0 && health.Unknown is { } unknown && !IsOverdue(run))
             return StepResult.Wait(run, s_idlePoll, unknown);

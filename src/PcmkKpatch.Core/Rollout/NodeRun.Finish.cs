@@ -1,8 +1,6 @@
 namespace PcmkKpatch.Core.Rollout;
 
-/// <summary>
-/// The phases after the node is back in service: pause, persist and release. And a node that stays parked.
-/// </summary>
+/// <summary>The phases after the node is back in service: pause, persist and release.</summary>
 public sealed partial class NodeRun
 {
     private static readonly TimeSpan s_persistTimeout = TimeSpan.FromSeconds(60);
@@ -24,7 +22,9 @@ public sealed partial class NodeRun
         var isSoaking = Elapsed(run) < run.SoakLeft;
         if (ports.Host.IsAbortRequested())
             return isSoaking ? Fail(run, Verdict.Aborted, Stops.DescribeAbort()) : GoToNext(WithPauseTime(run));
-        var health = Watch.Check(run);
+        var view = ports.Cluster.Read(asksDc: false);
+        run = run.WithoutCleanedFailures(view);
+        var health = Watch.Check(run, view);
         run = Watch.Note(run, health);
         // If you change the parameter during the pause, the new value counts.
         var pause = (ports.Host.ReadPolicy() ?? run.Policy).Pause;
@@ -135,6 +135,8 @@ public sealed partial class NodeRun
         // A partition may have brought our standby back.
         if (ports.Cluster.ReadStandby().IsOurs)
             return GoTo(run, Phase.Unstandby);
+        if (run.Steering != Steering.None)
+            return EndSteering(run);
         if (run.Hook is { IsOver: false })
             return GoTo(run, Phase.AfterReturn);
         if (ChooseDefaultKernel(run) is { } step)
@@ -231,7 +233,7 @@ public sealed partial class NodeRun
         };
         return StepResult.Done($"{run.Verdict.Word()}: {run.Reason}", ended) with
         {
-            IsRolloutHalted = token is { State: TokenState.Halted },
+            IsRolloutHalted = token is { State: TokenState.Halted or TokenState.Parked },
             IsRolloutComplete = run.Verdict.IsSuccess() && StepNotices.IsRolloutComplete(run.Patch, view),
         };
     }
@@ -256,54 +258,4 @@ public sealed partial class NodeRun
         && wanted with { Patch = run.Patch?.Name } is var subject
         && !(onlyFirst && run.Trial is { IsTried: true } trial && trial.Subject.Covers(subject))
         && new TrialWatch(ports, clock).IsAwaited(subject, run.Policy, run.NewKernel is not null, onlyFirst);
-
-    // The kernel is not safe. The node stays as it is, with the token, until you abort the run or reboot the node.
-    private StepResult Park(Run run)
-    {
-        // If the node never rebooted, its new kernel is not the cause, and stays the default.
-        var returned = run.Verdict == Verdict.RebootFailed ? run with { Verdict = Verdict.Aborted } : run;
-        if (ports.Host.IsAbortRequested())
-            return ReturnToService(returned);
-        var view = Stops.ReadWhileWaiting(run);
-        if (Stops.FindEndOfStandby(run, view) is { } end)
-            return ReturnToService(returned with { Reason = $"{run.Reason}; then {end.Reason}" });
-        var isDrained = run.Drain != DrainMode.None || run.IsStandbyPending;
-        var reason = isDrained ? run.Reason : $"{run.Reason}; its resources are still active there (drain=none)";
-        KeepTokenParked(run, reason);
-        run = NoteServicesThatNeedThisNode(run, view);
-        if (run.NeededFor.Length > 0)
-        {
-            var whatHelps = $"run on {run.Node}: pcmk-kpatch abort. Only {run.Node} can run {run.NeededFor}; "
-                + $"it is parked because {reason}";
-            // Other nodes and crm_mon only show the beginning of this text, so it begins with the outage.
-            return StepResult.WaitForYou(
-                run, s_idlePoll, NodeState.JoinRemedy($"parked: {NodeState.Outage}", whatHelps));
-        }
-
-        var whatToDo = ParkedAdvice.Find(run.Node, reason);
-        return StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy($"parked: {reason}", whatToDo));
-    }
-
-    // If this is unknown now, the last answer counts. So the node is always reported as parked, and not once more with
-    // another text.
-    private Run NoteServicesThatNeedThisNode(Run run, ClusterView view) =>
-        Fact.Try(() => Stops.FindNeeded(run, view)).OrNull() is { } needed
-            ? run with { NeededFor = string.Join(", ", needed) }
-            : run;
-
-    // The kernel is not safe, even if the token was freed by hand. So write again that the node is parked, and no other
-    // node begins. If the token names another node, leave it alone: that node has it, or the rollout is halted.
-    private void KeepTokenParked(Run run, string reason)
-    {
-        var token = ports.Tokens.Read();
-        var isParked = token is { State: TokenState.Parked } && token.Run == run.Id;
-        if (token is null or { State: TokenState.Free } || (token.IsHeldOn(run.Node) && !isParked))
-        {
-            var build = run.Patch?.BuildId ?? token?.Build ?? "";
-            var parked = Token.Parked(run.Node, run.Id, run.Boot, Now.Wall, reason, UseOfToken(run), build);
-            // The administrator will probably reboot this node next.
-            if (ports.Tokens.Swap(token, parked))
-                ports.Cluster.BumpCibVersion();
-        }
-    }
 }

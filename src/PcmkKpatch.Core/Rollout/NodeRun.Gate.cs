@@ -139,18 +139,23 @@ public sealed partial class NodeRun
     // The gate is open. Journal what the cluster looks like now, because it must look like this again afterwards.
     private StepResult BeginDrain(Run run, ClusterView view)
     {
+        run = WithBaselines(run, view);
+        return run.Drain == DrainMode.None ? ContinueDrained(run, view) : GoToNext(run);
+    }
+
+    private Run WithBaselines(Run run, ClusterView view)
+    {
         var locks = run.Drain == DrainMode.None ? [] : ports.Lockspaces.Read().Uses();
-        run = run with
+        return run with
         {
             DrainSince = Now.Uptime,
             IsStandbyPending = !RowOf(Phase.Standby).IsSkipped(run),
-            NodeBaseline = [.. view.Nodes.Select(node => node.Name)],
+            NodeBaseline = [.. view.Nodes.Where(node => !node.IsLost).Select(node => node.Name)],
             AttributeBaseline = NeededNode.FindAttributes(view),
             ResourceBaseline = Baseline.Of(view),
             FailureBaseline = view.Failures,
             StorageBaseline = [.. locks.Select(use => use.Key)],
         };
-        return run.Drain == DrainMode.None ? ContinueDrained(run, view) : GoToNext(run);
     }
 
     // The checks of the patch do not stop a rehearsal. Note what they would say.

@@ -204,6 +204,10 @@ public sealed partial class NodeRun
         var view = Stops.ReadWhileWaiting(run);
         if (Stops.FindEndOfStandby(run, view) is { } end)
             return Fail(run, end);
+        // On a drained node, no failure can be due to the change.
+        run = run.WithoutCleanedFailures(view);
+        if (run.Drain == DrainMode.Standby && view.Failures.Except(run.FailureBaseline!).Any())
+            run = run with { FailureBaseline = view.Failures };
         var done = Succeed(run);
         if (Stops.FindNeeded(run, view) is { Count: > 0 } down)
         {
@@ -212,16 +216,27 @@ public sealed partial class NodeRun
             return ReturnIfHealthy(done with { Reason = $"{done.Reason}; {why}", SoakLeft = rest });
         }
 
-        var health = Watch.Check(run);
+        var health = Watch.Check(run, view);
         run = Watch.Note(run, health);
         var isTooLate = Elapsed(run) > run.Policy.Soak + HealthWatch.LongestUnknown && Watch.IsUnknownForLong(run);
         if (health.Problems.Count > 0 || isTooLate)
             return FailUnhealthy(run, health, run.Patch is null ? "after the reboot" : "after the load");
         var left = run.Policy.Soak - Elapsed(run);
         if (health.IsGood && left <= TimeSpan.Zero)
-            return GoToNext(Succeed(run));
+            return FinishSoak(run);
         var next = left > TimeSpan.Zero && left < s_idlePoll ? left : s_idlePoll;
         return StepResult.Wait(run, next, $"watching the node for {Seconds(run.Policy.Soak)}; {done.Reason}");
+    }
+
+    // With drain=none, the node has had its services. If a monitor is still to come, the pause waits for it.
+    private StepResult FinishSoak(Run run)
+    {
+        if (run.Drain != DrainMode.None || run.Policy.Soak == TimeSpan.Zero)
+            return GoToNext(Succeed(run));
+        var (dead, wait) = new ServiceCheck(ports, clock).Run(run.Policy);
+        return dead is null
+            ? GoToNext(Succeed(run) with { SoakLeft = wait })
+            : Fail(run, Verdict.Unhealthy, $"unhealthy after the load: {dead} has died on {run.Node}");
     }
 
     private static Run Succeed(Run run)
@@ -295,6 +310,8 @@ public sealed partial class NodeRun
     private StepResult KeepOutOfService(Run run, Phase phase)
     {
         ports.Host.ClearAbort();
+        if (phase == Phase.Parked && run is { Drain: DrainMode.None, IsStandbyPending: false })
+            run = run with { Evacuation = Evacuation.Due };
         return GoTo(run, phase);
     }
 

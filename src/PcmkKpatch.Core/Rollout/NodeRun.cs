@@ -43,6 +43,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             && !run.Verdict.Halts() && ports.Host.IsAbortRequested())
             run = run with { Verdict = Verdict.Aborted, Reason = $"{Stops.DescribeAbort()}; {run.Reason}" };
 
+        if (run is { Steering: Steering.Due, Phase: Phase.Standby or Phase.Confirm })
+            return Steer(run);
         try
         {
             return RowOf(run.Phase).Step(this, run);
@@ -62,6 +64,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             return Fail(run, stop);
         var isSlowDrain = run.Phase == Phase.Drain && Elapsed(run) >= RunTimes.ShortWait;
         var view = isSlowDrain ? Stops.ReadWhileWaiting(run) : ports.Cluster.Read();
+        if (EndSteeringIfIdle(run, view) is { } steered)
+            return steered;
         var end = Stops.FindBeforeChange(run, view);
         return end is null ? phase(run, view) : Fail(run, end);
     }
@@ -77,9 +81,16 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     // read.
     private StepResult Fail(Run run, Verdict verdict, string reason)
     {
+        if (run is { Evacuation: Evacuation.Begun, Phase: Phase.Standby or Phase.Drain })
+            return EndEvacuation(run, reason);
         run = run with { Verdict = verdict, Reason = reason };
         return run.Phase switch
         {
+            Phase.Confirm or Phase.Pause when run is { Verdict: Verdict.Unhealthy, Rehearsal: null }
+                and { Evacuation: Evacuation.None, HasMissingResources: false } => ParkInService(run),
+            // The services that its drain has moved come back.
+            Phase.Drain or Phase.Trial when verdict == Verdict.TrialFailed && run.Trial!.IsDrained =>
+                ReturnToService(run with { Steering = Steering.Due }),
             // Nothing was changed yet, or the node is back in service.
             Phase.Gate or Phase.BeforeDrain => GoTo(run, Phase.Release),
             _ when !run.Phase.IsOutOfService() => GoTo(run, Phase.Release),

@@ -158,6 +158,8 @@ public static class StepNotices
                 && run.Phase is Phase.Trial or Phase.Leave or Phase.Reboot or Phase.Install or Phase.Load
                     or Phase.Drained or Phase.Verify)
                 return (Event.NodeDrained, "the node is drained");
+            if (before.Phase == Phase.Parked && run.Phase == Phase.Standby)
+                return (Event.NodeParked, $"{run.Reason}. The services leave {run.Node} now");
             if (before.Phase == Phase.Verify && run.Phase == Phase.Soak)
                 return (Event.PatchInForce, $"{run.Patch!.Name} is in force");
             if (before.Verdict != Verdict.NodeDown && run.Verdict == Verdict.NodeDown)

@@ -132,7 +132,19 @@ public sealed record Run
     public bool FoundInStandby { get; init; }
 
     /// <summary>How the node is drained. An administrator's standby drains it too.</summary>
-    public DrainMode Drain => FoundInStandby || NewKernel is not null ? DrainMode.Standby : Policy.Drain;
+    public DrainMode Drain => Evacuation switch
+    {
+        Evacuation.Due => DrainMode.None,
+        Evacuation.Begun => DrainMode.Standby,
+        _ => FoundInStandby || NewKernel is not null ? DrainMode.Standby : Policy.Drain,
+    };
+
+    public Evacuation Evacuation { get; init; }
+
+    /// <summary>The issue that keeps the services on the parked node; empty if there is none.</summary>
+    public string WhyServicesStay { get; init; } = "";
+
+    public Steering Steering { get; init; }
 
     /// <summary>The run may have requested its standby, and has not seen it yet. It may still take effect.</summary>
     public bool IsStandbyPending { get; init; }

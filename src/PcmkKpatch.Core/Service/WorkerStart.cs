@@ -21,6 +21,8 @@ internal static class WorkerStart
         // would wait for this one, so the worker gives the token back.
         || seen.Cib.Token?.IsHeldOn(node.Host.Node) == true
         || IsAskedForTrial(node, seen)
+        // It has failed in that trial, so the worker parks it.
+        || Blame.HasFailedInTrial(seen.Cib.Token, node.Host.Node)
         || (seen.Rehearsals is { } done
             && RehearsalNotes.IsWanted(seen.Cib.Rehearsal!, node.Host.Node, done, node.Now));
 

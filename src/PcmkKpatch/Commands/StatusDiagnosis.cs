@@ -259,7 +259,11 @@ internal sealed class StatusDiagnosis(StatusQuery query)
         var outage = query.Outage.OrNull() is { IsNodeNeeded: true } needed ? needed : null;
         var state = NodeState.Parse((node == View.LocalNode ? query.Here.ActionRequired : null) ?? holder.State);
         if (outage is null && !state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
-            return new($"{node} is parked: {token.Reason}", ParkedAdvice.Find(node, token.Reason, View));
+        {
+            var whatToDo = ParkedAdvice.Find(token, View, isUpdateRequested: query.Cluster.Update is not null);
+            return new($"{node} is parked: {token.Reason}", whatToDo);
+        }
+
         var services = outage is null ? "" : $": {string.Join(", ", outage.Services)}";
         return new(
             $"{node} is parked: {NodeState.Outage}{services}. It is parked because: {token.Reason}",

@@ -73,9 +73,9 @@ public sealed class AdviceTests
         var offline = Views.Cluster.With("b", node => node with { Online = false });
         var refused = ParkedAdvice.DescribeRefusedRollback("oops", Catalogue.ClusterMemberOffline.With("b"));
 
-        Assert.That(ParkedAdvice.Find("a", "oops", offline), Does.Match("^do not reboot a yet.*: pcs cluster start b"));
-        Assert.That(ParkedAdvice.Find("a", refused), Does.StartWith("do not reboot a yet").And.Not.Contain("{"));
-        Assert.That(ParkedAdvice.Find("a", refused, Views.Cluster), Does.Not.Contain("do not").And.Contain("reboot"));
+        Assert.That(ParkedAdvice.Find(Parked("oops"), offline), Does.Match("^do not reboot a .*: pcs cluster start b"));
+        Assert.That(ParkedAdvice.Find(Parked(refused)), Does.StartWith("do not reboot a").And.Not.Contain("{"));
+        Assert.That(ParkedAdvice.Find(Parked(refused), Views.Cluster), Does.StartWith("reboot a"));
     }
 
     [TestCase("reboot.cluster-disabled", ": pcs cluster enable a. After that")]
@@ -88,7 +88,7 @@ public sealed class AdviceTests
         var reason = ParkedAdvice.DescribeRefusedRollback("oops (W)", new Issue(id, "it is unsafe", "run evil"));
 
         Assert.That(
-            ParkedAdvice.Find("a", reason, Views.Cluster),
+            ParkedAdvice.Find(Parked(reason), Views.Cluster),
             Does.StartWith("do not reboot a yet").And.Contain(step).And.Not.Contain("evil"));
     }
 
@@ -96,7 +96,29 @@ public sealed class AdviceTests
     [TestCase("a crashed in phase soak. a runs 5.14.0-2 again", true)]
     [TestCase("unhealthy after the load: oops", false)]
     public void a_bad_kernel_must_not_start_again(string reason, bool isKernel) =>
-        Assert.That(ParkedAdvice.Find("a", reason).Contains("--set-default"), Is.EqualTo(isKernel));
+        Assert.That(ParkedAdvice.Find(Parked(reason)).Contains("grubby"), Is.EqualTo(isKernel));
+
+    [Test]
+    public void a_pasted_reboot_only_reaches_the_parked_node()
+    {
+        Assert.That(ParkedAdvice.Find(Parked("oops"), Views.Cluster), Does.EndWith(": systemctl reboot"));
+        Assert.That(
+            ParkedAdvice.Find(Parked("oops"), Views.Cluster with { LocalNode = "b" }),
+            Does.EndWith(": ssh a systemctl reboot"));
+    }
+
+    [Test]
+    public void a_node_with_a_bad_update_is_neither_rebooted_nor_returned([Values] bool isRequested) => Assert.That(
+        ParkedAdvice.Find(Parked("db has failed", TokenUse.Update), Views.Cluster, isRequested),
+        Does.EndWith(isRequested ? ": pcmk-kpatch update --cancel" : "On a: pcmk-kpatch abort"));
+
+    [Test]
+    public void a_node_that_still_has_its_services_is_not_rebooted() => Assert.That(
+        ParkedAdvice.Find(Parked(ParkedAdvice.DescribeStay("oops", "db would run nowhere")), Views.Cluster),
+        Does.StartWith("do not reboot a yet"));
+
+    private static Token Parked(string reason, TokenUse use = TokenUse.Run) =>
+        Token.Parked("a", "r", "b", s_now, reason, use);
 
     private static RolloutAdvice After(Verdict verdict)
     {

@@ -23,4 +23,10 @@ internal sealed partial class SimPorts
         Words("Trials.Monitor", () => null) is null && world.Cluster.Resources.CanBeMonitoredByHand
             ? node.Running.ContainsKey(resource.Id) && !node.Dead.Contains(resource.Id)
             : null;
+
+    void ITrials.KeepAway(IReadOnlyList<string> resources, IReadOnlyList<string> nodes) => Call("Trials.KeepAway", () =>
+        world.Cluster.WriteKeptAway(node, one => one.KeptAway.UnionWith(nodes.Contains(one.Name) ? resources : [])));
+
+    void ITrials.EndKeepAway() =>
+        Call("Trials.EndKeepAway", () => world.Cluster.WriteKeptAway(node, member => member.KeptAway.Clear()));
 }

@@ -258,6 +258,7 @@ internal sealed class SimAdmin(World world)
             && node.Kernel.HasLeftOver(module.Name))
             node.Kernel.Remove(module.Name);
         node.InstallFails = node.NewerKernelPanics = false;
+        node.Kernel.ForgetErrorUnderLoad();
         // All nodes should start the same kernel. After a failed reboot, one of them starts its old kernel again.
         if (world.Nodes.Exists(other => other.Disk.Boot.NextKernel == SimKernel.NewerRelease))
             node.Disk.Boot.SetDefault(SimKernel.NewerRelease);

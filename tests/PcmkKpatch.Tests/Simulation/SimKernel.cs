@@ -161,6 +161,9 @@ internal sealed class SimKernel(World world, SimNode node, string release = SimK
         });
     }
 
+    /// <summary>The administrator has fixed what made the services trigger an error.</summary>
+    public void ForgetErrorUnderLoad() => _underLoad = null;
+
     public LoadAnswer Load(PatchModule module) => Load(module, node.NextLoad);
 
     private LoadAnswer Load(PatchModule module, LoadOutcome outcome)

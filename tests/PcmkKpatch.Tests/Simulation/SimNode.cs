@@ -3,7 +3,7 @@ namespace PcmkKpatch.Tests.Simulation;
 /// <summary>
 /// One machine: its power, disk and kernel, and its place in the cluster.
 /// </summary>
-internal sealed class SimNode
+internal sealed partial class SimNode
 {
     /// <summary>The mount point of the shared file system.</summary>
     public const string SharedPoint = "/shared";
@@ -194,21 +194,6 @@ internal sealed class SimNode
     /// <summary>The node attribute with the result of the last rehearsal.</summary>
     public string? RehearsedAttribute { get; set; }
 
-    /// <summary>The active resources with their roles.</summary>
-    public Dictionary<string, string> Running { get; } = [];
-
-    /// <summary>Those of them that have died. The cluster has not noticed that yet.</summary>
-    public HashSet<string> Dead { get; } = [];
-
-    /// <summary>How often the cluster has noticed that.</summary>
-    public Dictionary<string, int> Restarts { get; } = [];
-
-    /// <summary>The lockspaces of file systems that were mounted by hand.</summary>
-    public List<string> MountedByHand { get; } = [];
-
-    /// <summary>The shared file system is not mounted, although its resource is active.</summary>
-    public bool SharedNotMounted { get; set; }
-
     /// <summary>The administrator keeps the cluster software stopped here.</summary>
     public bool ClusterDisabled { get; set; }
 
@@ -294,6 +279,7 @@ internal sealed class SimNode
         Running.Clear();
         Dead.Clear();
         Restarts.Clear();
+        KeptAway.Clear();
         MountedByHand.Clear();
         SharedNotMounted = false;
         SawAll = IsStarting = false;
@@ -349,34 +335,6 @@ internal sealed class SimNode
 
     public bool IsAnythingDue() =>
         PatchIsDue() || IsRebootDue() || CibSeenOnDisk?.ParsedUpdate?.IsOpenOn(Name) == true;
-
-    /// <summary>A replica only waits.</summary>
-    public bool Carries(string service) => Running.GetValueOrDefault(service) is "Started" or "Promoted";
-
-    public bool HasShared => Running.ContainsKey(SimResources.FileSystem) && !SharedNotMounted;
-
-    public LockspaceView Locks()
-    {
-        const string OfShared = "shared";
-        // During an unmount, the lockspace outlives the mount.
-        var isUnmounting = Partition is { } partition && partition.Cib.InStandby(Name);
-        SharedMount[] mounts =
-        [
-            .. HasShared && !isUnmounting
-                ? [new("gfs2", "/dev/shared", "253:0", SharedPoint, OfShared)]
-                : (SharedMount[])[],
-            .. MountedByHand.Select(name => new SharedMount("gfs2", $"/dev/{name}", name, $"/mnt/{name}", name)),
-        ];
-        return new LockspaceView
-        {
-            Lockspaces =
-            [
-                .. mounts.Select(mount => mount.Lockspace!),
-                .. HasShared && isUnmounting ? [OfShared] : (string[])[],
-            ],
-            Mounts = mounts,
-        };
-    }
 
     private void CountBoot()
     {

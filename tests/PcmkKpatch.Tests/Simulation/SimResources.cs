@@ -301,7 +301,8 @@ internal sealed partial class SimResources(World world)
         MayRun(partition, node) && IsWanted(partition, resource) && IsAllowed(partition, node, resource);
 
     public static bool IsAllowed(Partition partition, SimNode node, SimResource resource) =>
-        resource.MayRunOn(node) && !partition.Cib.Configuration.Bans.Contains((resource.Id, node.Name));
+        resource.MayRunOn(node) && !node.KeptAway.Contains(resource.Id)
+        && !partition.Cib.Configuration.Bans.Contains((resource.Id, node.Name));
 
     public static bool MayPromote(Partition partition, SimResource resource) =>
         resource.Kind == ResourceKind.Promotable && !partition.Cib.Configuration.Unpromoted.Contains(resource.Id);

@@ -25,7 +25,64 @@ public sealed class BadChangeTests
 
         story.Until(() => story.Token.State is TokenState.Halted or TokenState.Parked, "it stops", s_long);
 
-        Assert.That(story.World.Nodes.Where(node => node.BootCount == 1 && !bad.IsOn(node)), Is.Not.Empty);
+        ExpectRefuge(story, bad, service, isParked: (change, harm) != (Change.Patch, Harm.Crash));
+    }
+
+    [Test]
+    public void a_node_keeps_its_services_until_another_one_can_run_them_all()
+    {
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
+        story.UntilPhase(story.B, Phase.Trial);
+        story.World.Admin.Configure("pins db", c => c with { Bans = [("db", "nodeb")] });
+
+        story.Until(() => story.Token.Reason.Contains("(drain.stranded)"), "it says why they stay", s_long);
+        story.World.Run(TimeSpan.FromMinutes(5));
+        Assert.That((story.A.Carries("db"), story.B.Carries("app")), Is.EqualTo((true, true)));
+        story.World.Admin.UndoConfiguration();
+
+        ExpectRefuge(story, bad, "app", isParked: true);
+    }
+
+    [Test]
+    public void a_failed_node_takes_a_service_back_that_does_not_start_elsewhere()
+    {
+        var (story, _) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
+        story.AtPhase(story.A, Phase.Drain, _ => story.AtPhase(story.A, Phase.Parked, world =>
+        {
+            world.Cluster.Resources.WillNotStart.Add(("vip", story.B));
+            story.B.Running.Remove("vip");
+            story.A.Running["vip"] = "Started";
+        }));
+
+        story.Until(() => story.A.Disk.Last?.Verdict == Verdict.Unhealthy, "it has returned", s_long);
+
+        Assert.That((story.A.Carries("vip"), story.Token.State), Is.EqualTo((true, TokenState.Halted)));
+    }
+
+    [TestCase(Change.Patch)]
+    [TestCase(Change.Kernel)]
+    public void a_reboot_frees_the_parked_node_of_the_change(Change change)
+    {
+        var (story, bad) = Begin(nodes: 3, change, "app", Harm.Die, seconds: 20);
+        story.Until(() => story.Token.State == TokenState.Parked, "it is parked", s_long).World.Run(s_policy.Soak);
+        var parked = story.World[story.Token.Node];
+
+        parked.Reboot();
+        story.Until(() => story.Token.State == TokenState.Halted, "it is back");
+
+        Assert.That((bad.IsOn(parked), story.InOurStandby(parked)), Is.EqualTo((false, false)));
+    }
+
+    [Test]
+    public void a_service_that_fails_in_the_pause_leaves_its_node()
+    {
+        var policy = s_policy with { Pause = TimeSpan.FromMinutes(10) };
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Die, seconds: 20, policy);
+        story.UntilPhase(story.A, Phase.Pause);
+        story.World.Admin.Configure("moves", c => c with { Bans = [("app", "nodeb")] });
+        story.Until(() => story.A.Carries("app"), "it has moved").World.Admin.UndoConfiguration();
+
+        ExpectRefuge(story, bad, "app", isParked: true);
     }
 
     [Test]
@@ -51,6 +108,21 @@ public sealed class BadChangeTests
 
         var longest = s_policy.Soak + TimeSpan.FromSeconds(5);
         Assert.That(story.World.Nodes.Select(node => node.Disk.Last!.TrialTime), Is.All.AtMost(longest));
+    }
+
+    // A long time later, the service runs on a node that never had the change, and nothing more has happened to it.
+    private static void ExpectRefuge(Story story, BadChange bad, string service, bool isParked)
+    {
+        var world = story.World;
+        world.Run(TimeSpan.FromMinutes(20));
+
+        Assert.That(world.Nodes.Exists(node => node.Carries(service) && !bad.IsOn(node)), $"{world.Trace}");
+        Assert.That(world.Nodes.Where(node => node.BootCount == 1 && !bad.IsOn(node)), Is.Not.Empty);
+        Assert.That(bad.Harmed.Distinct().Count(), Is.AtMost(1));
+        Assert.That(story.Token.State, Is.EqualTo(isParked ? TokenState.Parked : TokenState.Halted));
+        Assert.That(world.Nodes.Count(story.InOurStandby), Is.EqualTo(isParked ? 1 : 0));
+        Assert.That(world.Nodes.Where(story.InOurStandby).All(node => bad.IsOn(node) && node.Running.Count == 0));
+        Assert.That(world.Nodes.SelectMany(node => node.KeptAway), Is.Empty);
     }
 
     // The service runs on the last node, vip or app on the second, and the primary on the first.

@@ -131,6 +131,7 @@ public sealed class DefaultKernelTests
             story.A.PowerOff("panic under load");
         else
             story.A.Kernel.Warn();
+        story.UntilEnded().World.Admin.Abort(story.A);
         story.UntilFirstRunEnded();
 
         Assert.That(story.A.Kernel.Running, Is.EqualTo(running));

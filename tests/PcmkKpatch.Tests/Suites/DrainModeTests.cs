@@ -104,25 +104,17 @@ public sealed class DrainModeTests
     }
 
     [Test]
-    public void an_unhealthy_node_is_parked_with_its_resources_active()
+    public void the_services_leave_an_unhealthy_node()
     {
         var story = Story.PatchingA(LoadOutcome.WarnInSoak, By(DrainMode.None));
-        var before = Running(story);
 
-        story.UntilEnded();
-        using (Assert.EnterMultipleScope())
-        {
-            Assert.That(story.A.Disk.Journal?.Phase, Is.EqualTo(Phase.Parked));
-            Assert.That(story.A.Worker.LastMessage, Does.Contain("its resources are still active there (drain=none)"));
-            Assert.That(story.Token.Reason, Does.Contain("its resources are still active there"));
-            Assert.That(Running(story), Is.EqualTo(before));
-        }
+        story.UntilEnded().ExpectParked();
 
         story.World.Admin.Abort(story.A);
         story.UntilEnded();
         Assert.That(story.A.Disk.Last, Has.Property(nameof(Run.Verdict)).EqualTo(Verdict.Unhealthy));
         Assert.That(story.Token.State, Is.EqualTo(TokenState.Halted));
-        Assert.That(story.World.Laws.Marks.Keys, Does.Not.Contain("phase Unstandby"));
+        Assert.That(story.InOurStandby(story.A), Is.False);
     }
 
     [Test]
@@ -249,14 +241,12 @@ public sealed class DrainModeTests
     }
 
     [Test]
-    public void a_failing_health_check_at_the_end_halts_without_a_drain()
+    public void a_failing_health_check_at_the_end_parks_the_node()
     {
         var story = Story.PatchingA(policy: By(DrainMode.None) with { HealthCheck = "/usr/bin/check" });
         story.AtPhase(story.A, Phase.Confirm, _ => story.A.HealthCheckFailure = "no");
 
-        story.UntilEnded();
-
-        story.ExpectEnd(Verdict.Unhealthy, TokenState.Halted);
+        story.UntilEnded().ExpectParked();
     }
 
     private static Fault Fail(string why)

@@ -99,7 +99,7 @@ public sealed class PauseTests
 
     [TestCase(true)]
     [TestCase(false)]
-    public void a_problem_during_the_pause_halts_and_leaves_the_node_patched(bool kernel)
+    public void a_problem_during_the_pause_parks_the_node(bool kernel)
     {
         var story = Pausing();
         if (kernel)
@@ -111,24 +111,22 @@ public sealed class PauseTests
 
         using (Assert.EnterMultipleScope())
         {
-            story.ExpectEnd(Verdict.Unhealthy, TokenState.Halted);
-            Assert.That(story.A.Disk.Last?.Reason, Does.Contain(kernel ? "WARNING" : "orders are slow"));
+            story.ExpectParked();
+            Assert.That(story.Token.Reason, Does.Contain(kernel ? "WARNING" : "orders are slow"));
             Assert.That(story.A.PatchIsDue(), Is.False);
             Assert.That(story.A.Disk.Boot.Modules, Is.Empty);
         }
     }
 
     [Test]
-    public void unreadable_health_at_the_end_of_the_pause_is_read_again_and_then_halts()
+    public void unreadable_health_at_the_end_of_the_pause_is_read_again_and_then_parks()
     {
         var story = Pausing();
         story.World.Faults = new Always("Health.ReadSince", Fault.FailBefore);
         story.World.Run(s_pause + TimeSpan.FromSeconds(30));
         Assert.That(story.A.Worker.LastMessage, Does.Contain("Health.ReadSince"));
 
-        story.UntilEnded();
-
-        story.ExpectEnd(Verdict.Unhealthy, TokenState.Halted);
+        story.UntilEnded().ExpectParked();
     }
 
     [Test]

@@ -279,9 +279,10 @@ public sealed class PersistTests
         story.Until(() => (story.A.BootCount, story.A.Disk.Journal?.Boot) == (2, story.A.BootId), "it continues");
         if (warnsAfterwards)
             story.A.Kernel.Warn();
-        story.UntilFirstRunEnded();
+        story.UntilEnded();
 
-        Assert.That((story.A.Disk.Last!.Verdict, story.A.BootCount), Is.EqualTo((verdict, 2)));
+        var run = story.A.Disk.Journal ?? story.A.Disk.Last!;
+        Assert.That((run.Verdict, story.A.BootCount), Is.EqualTo((verdict, 2)));
     }
 
     [Test]

@@ -104,6 +104,12 @@ internal sealed class Story
             Is.EqualTo((verdict, token)),
             A.Disk.Last?.Reason ?? A.Worker.LastMessage);
 
+    /// <summary>Requires that the first node has failed, and that its services have left it.</summary>
+    public void ExpectParked() => Assert.That(
+        (A.Disk.Journal?.Verdict, Token.State, InOurStandby(A), A.Running.Count),
+        Is.EqualTo((Verdict.Unhealthy, TokenState.Parked, true, 0)),
+        A.Worker.LastMessage);
+
     public bool InOurStandby(SimNode node) => node.Partition?.Cib.StandbyOf(node.Name).IsOurs == true;
 
     /// <summary>Runs an action right before the first port call that matches.</summary>

@@ -16,7 +16,7 @@ public sealed partial class TrialTests
 
         story.UntilEnded();
 
-        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Halted);
+        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Parked);
     }
 
     [Test]
@@ -31,7 +31,7 @@ public sealed partial class TrialTests
         story = InTrial(nodes: 3);
         story.World.Cluster.Resources.Fail(story.A, "db");
         story.UntilEnded();
-        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Halted);
+        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Parked);
     }
 
     [Test]
@@ -49,15 +49,15 @@ public sealed partial class TrialTests
     }
 
     [TestCase(Phase.Gate, Verdict.Refused, TokenState.Free, "Trials.")]
-    [TestCase(Phase.Trial, Verdict.TrialFailed, TokenState.Halted, "Trials.")]
-    [TestCase(Phase.Trial, Verdict.TrialFailed, TokenState.Halted, "Health.")]
+    [TestCase(Phase.Trial, Verdict.TrialFailed, TokenState.Parked, "Trials.")]
+    [TestCase(Phase.Trial, Verdict.TrialFailed, TokenState.Parked, "Health.")]
     public void no_node_gets_the_patch_if_the_patched_node_does_not_answer(
         Phase phase, Verdict verdict, TokenState token, string tool)
     {
         var story = Begin();
         story.AtPhase(story.B, phase, _ => story.A.FailingTool = (tool, TimeSpan.MaxValue));
 
-        story.Until(() => story.B.Disk.Last is not null, "its run ends");
+        story.Until(() => story.B.Disk.Last is not null, "its run ends").World.Run(TimeSpan.FromSeconds(5));
 
         ExpectEndOfB(story, verdict, token);
     }

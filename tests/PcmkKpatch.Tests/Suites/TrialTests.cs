@@ -47,13 +47,13 @@ public sealed partial class TrialTests
     }
 
     [Test]
-    public void with_probation_0_a_crash_in_the_trial_only_halts_the_rollout()
+    public void with_probation_0_a_node_that_returns_with_the_patch_from_its_crash_is_parked()
     {
         var story = Begin(load: LoadOutcome.PanicUnderLoad, policy: s_policy with { Probation = TimeSpan.Zero });
 
         story.UntilEnded();
 
-        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Halted);
+        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Parked);
         Assert.That(story.B.Partition!.Cib.Quarantines, Is.Empty);
     }
 
@@ -63,11 +63,13 @@ public sealed partial class TrialTests
         var story = Begin(load: LoadOutcome.WarnUnderLoad);
 
         story.UntilEnded();
-        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Halted);
+        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Parked);
         Assert.That(story.Token.Reason, Does.StartWith("nodea became unhealthy"));
 
         story.B.NextLoad = LoadOutcome.Accept;
-        story.World.Admin.Resume();
+        story.A.Kernel.ForgetErrorUnderLoad();
+        story.World.Admin.Abort(story.A);
+        story.UntilEnded().World.Admin.Resume();
         story.UntilAllPatched();
     }
 
@@ -79,7 +81,7 @@ public sealed partial class TrialTests
 
         story.UntilEnded();
 
-        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Halted);
+        ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Parked);
         Assert.That(story.B.Disk.Last!.Reason, Does.EndWith("the database is slow"));
     }
 

@@ -25,7 +25,7 @@ public sealed partial class UpdateTests
 
         Assert.That((story.Token.State, story.InOurStandby(story.A)), Is.EqualTo((TokenState.Parked, true)));
         Assert.That(story.Token.Reason, Does.Contain("scriptlet"));
-        Assert.That(story.A.Runtime.RequiredAction, Does.Contain("dnf reinstall"));
+        Assert.That(story.A.Runtime.RequiredAction, Does.Contain("update --repair"));
         Assert.That(story.A.Disk.Boot.NextKernel, Is.EqualTo(SimKernel.Release));
         ExpectOthersUnchanged(story);
 

@@ -102,6 +102,8 @@ internal static class Ending
             var isReported = WaitsForItsAgent(world, token) || (node.IsStandbyRestored && IsWithoutAgent(node));
             if (partition.Cib.StandbyOf(node.Name).IsOurs && !parked && !isReported)
                 return $"{node} is left in our standby; the token says '{token}'";
+            if (node.KeptAway.Count > 0)
+                return $"{string.Join(", ", node.KeptAway)} is still kept away from {node}";
             if (node.Disk.Probation is not null && !parked && !AwaitsTrial(world, node))
                 return $"a patch is still on probation on {node}";
             if (token is { State: TokenState.Free } && MayRehearse(world, node, partition))

@@ -21,9 +21,10 @@ internal sealed class OneNodeAtATime(World world) : Law(world)
             from.IsHeldOn(node.Name)
             && (run is null || run == from.Run)
             && (to.State is TokenState.Free or TokenState.Halted or TokenState.Parked);
-        // An administrator overwrote the token, but the kernel of the parked node is still uncertain.
+        // An administrator overwrote the token, but the parked node is still uncertain. Or it failed in a trial.
         var parksAgain =
-            (from.State == TokenState.Free || from == Cib.NoToken || from.IsHeldOn(node.Name))
+            (from.State == TokenState.Free || from == Cib.NoToken || from.IsHeldOn(node.Name)
+                || Blame.HasFailedInTrial(from, node.Name))
             && to.State == TokenState.Parked
             && to.IsHeldBy(node.Name, run ?? "")
             && node.Disk.Journal?.Phase == Phase.Parked;

@@ -1,15 +1,18 @@
 namespace PcmkKpatch.Tests.Simulation.Laws;
 
 /// <summary>
-/// A run only puts its node in standby if the parameters ask for it, or did when the run began. It only deletes its own
-/// standby, or one of ours that it sees. A run that lost its journal may delete any of ours.
+/// A run only puts its node in standby if the parameters ask for it, or did when the run began, or if the node has
+/// failed (law 10). It only deletes its own standby, or one of ours that it sees. A run that lost its journal may
+/// delete any of ours.
 /// </summary>
 internal sealed class StandbyIsConfigured(World world) : Law(world)
 {
     public override void StandbyAsked(SimNode node, bool set)
     {
         var run = node.Disk.Journal;
-        var isAllowed = run?.NewKernel is not null || World.ConfiguredDrains.Contains(DrainMode.Standby);
+        var hasFailed = run is { Evacuation: Evacuation.Begun, Verdict: not Verdict.Undecided };
+        var isAllowed = run?.NewKernel is not null || hasFailed
+            || World.ConfiguredDrains.Contains(DrainMode.Standby);
         if (set && (run is null || run.Drain != DrainMode.Standby || !isAllowed))
             Violated($"{node} puts itself in standby, and its run drains by {run?.Drain}");
         if (!set

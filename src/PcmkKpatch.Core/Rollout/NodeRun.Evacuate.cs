@@ -1,0 +1,97 @@
+namespace PcmkKpatch.Core.Rollout;
+
+/// <summary>
+/// The services leave a node that has failed in service (law 10). It is parked first. As soon as other nodes can run
+/// all its services, it goes through the phases standby and drain, and is parked again.
+/// </summary>
+public sealed partial class NodeRun
+{
+    // Each try asks the scheduler.
+    private static readonly TimeSpan s_evacuationRetry = TimeSpan.FromSeconds(30);
+
+    // The run of another node has found that this one has failed in its trial. Null if it has not, or if the node has
+    // lost the change since.
+    private StepResult? ParkAfterTrial(Run run, Token? token)
+    {
+        if (!Blame.HasFailedInTrial(token, run.Node))
+            return null;
+        var last = ports.Journal.ReadLast() is { HasReachedKernel: true } changed ? changed : null;
+        var kernel = ports.Kernel.Read();
+        var isGone = last switch
+        {
+            null or { Update: not null } => false,
+            { NewKernel: { } planned } => kernel.Release != planned.To,
+            _ => !kernel.HasInForce(last.Patch!),
+        };
+        if (isGone)
+            return null;
+        // Like that of any run, the journal gets its size before the token is taken.
+        run = run with { ResourceBaseline = Baseline.Of(ports.Cluster.Read(asksDc: false)) };
+        ports.Journal.Write(run);
+        return ParkInService(WithTokenTaken(run) with
+        {
+            Rehearsal = null,
+            NewKernel = last?.NewKernel,
+            Patch = last?.Patch,
+            PatchBaseline = last?.PatchBaseline,
+            Verdict = Verdict.Unhealthy,
+            Reason = token!.Reason,
+        });
+    }
+
+    // A reboot is the way out, so it must bring back neither the patch nor the kernel. Packages stay anyway.
+    private StepResult ParkInService(Run run)
+    {
+        if (run.Patch is { } patch && ports.Kernel.Read().HasInForce(patch))
+            Probation.Start(run);
+        if (run.NewKernel is { Update: null, DefaultKernel: DefaultKernel.New } planned
+            && ports.BootLoader.SetDefault(planned.From) is null)
+            run = run with { NewKernel = planned with { DefaultKernel = DefaultKernel.Old } };
+        return KeepOutOfService(run with { Evacuation = Evacuation.Due, IsStandbyPending = false }, Phase.Parked);
+    }
+
+    // Null if the node stays as it is for now.
+    private StepResult? BeginEvacuation(Run run)
+    {
+        if (run.Evacuation != Evacuation.Due || (run.WhyServicesStay != "" && run.TimeWaited(Now) < s_evacuationRetry))
+            return null;
+        var found = Fact.Try(() => (View: ports.Cluster.Read(), HasToken: HasToken(run)));
+        if (!found.IsKnown(out var now, out _) || !now.HasToken)
+            return null;
+        var isEarly = Elapsed(run) < s_idleTimeout;
+        if (isEarly && (!now.View.IsDcIdle || FleetChecks.CheckOthersAreInService(now.View).Any()))
+            return StepResult.Wait(run, s_poll, $"parked: {run.Reason}");
+        var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = now.View };
+        if (checks.FindWhyNoEvacuation() is { } issue)
+            return StepResult.AtOnce(run with { WhyServicesStay = issue.ToString(), WaitingSince = Now.Uptime });
+        run = WithBaselines(run with { Evacuation = Evacuation.Begun }, now.View);
+        return GoTo(run with { WhyServicesStay = "", Steering = Steering.Due }, Phase.Standby);
+    }
+
+    // The node is needed, or you want it back. The run keeps the verdict with which it had failed.
+    private StepResult EndEvacuation(Run run, string reason) =>
+        ReturnToService(run with { Reason = $"{run.Reason}; then {reason}" });
+
+    // Pacemaker does not know which nodes have the bad change, and may choose one of them for a service. So those are
+    // closed to it, until the cluster has started it elsewhere. If that fails, the service is no worse off.
+    private StepResult Steer(Run run)
+    {
+        _ = Fact.Try(() =>
+        {
+            var (resources, nodes) = Refuge.FindDetours(run, ports.Cluster.Read(asksDc: false), ports.Trials);
+            ports.Trials.KeepAway(resources, nodes);
+            return true;
+        });
+        return StepResult.Wait(run with { Steering = Steering.On }, s_dcSleep, "");
+    }
+
+    // Null if the services have not arrived yet, or are not steered. Nothing starts before a lost node is fenced.
+    private StepResult? EndSteeringIfIdle(Run run, ClusterView view) =>
+        run.Steering == Steering.On && view.IsDcIdle && !view.Nodes.Any(node => node.Unclean) ? EndSteering(run) : null;
+
+    private StepResult EndSteering(Run run)
+    {
+        ports.Trials.EndKeepAway();
+        return StepResult.Wait(run with { Steering = Steering.None }, s_dcSleep, "");
+    }
+}
