@@ -19,7 +19,13 @@ public static partial class Catalogue
 
     public static readonly IssueKind FleetPatchAwaited = new(
         "fleet.patch-awaited",
-        "the patch is not installed on {nodes} yet; the rollout starts at {time} at the latest",
-        "install it there, or wait")
+        "{nodes} has not reported the patch yet; the rollout starts at {time} at the latest",
+        "if it is not installed there, install it. Or wait")
+    { IsNormal = true, EndsForAllNodes = true };
+
+    public static readonly IssueKind FleetRefuge = new(
+        "fleet.refuge",
+        "{node} comes last, because it is the refuge for the services of {nodes}",
+        "wait until they have run with the patch")
     { IsNormal = true, EndsForAllNodes = true };
 }

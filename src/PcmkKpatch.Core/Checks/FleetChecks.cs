@@ -20,6 +20,20 @@ public static class FleetChecks
         .Where(node => node.Name != view.LocalNode && view.HasLostAttributesOf(node))
         .Select(node => Catalogue.FleetSilent.With(node.Name));
 
+    /// <summary>
+    /// With drain=none, a node without services is the refuge of the others (law 12). So it waits for them, however
+    /// long that takes.
+    /// </summary>
+    public static IEnumerable<Issue> CheckRefuge(PatchModule module, ClusterView view, Order order)
+    {
+        var services = ServiceMap.Of(view);
+        var busy = view.FindOthersInService().Where(node => services.On(node.Name).Count > 0)
+            .Where(node => module.IsMissingOn(node) && NodeState.Parse(node.State).IsDue != false)
+            .Select(node => node.Name).Where(node => order.First([node, view.LocalNode]) != view.LocalNode).ToList();
+        if (busy.Count > 0 && services.On(view.LocalNode).Count == 0)
+            yield return Catalogue.FleetRefuge.With(view.LocalNode, busy);
+    }
+
     /// <summary>A patch that crashed one node is not loaded on any other (law 7).</summary>
     public static IEnumerable<Issue> CheckQuarantine(PatchModule module, IEnumerable<Quarantine> quarantines) =>
         quarantines.Where(one => module.IsBuild(one.Build))

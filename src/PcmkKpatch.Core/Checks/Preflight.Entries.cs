@@ -109,6 +109,11 @@ public sealed partial record Preflight
             : [];
     }
 
+    // With debug-start, you have asked for this node.
+    private IEnumerable<Issue> CheckRefuge() => Patch is not null && Drain == DrainMode.None && !Ports.Host.IsDebugStart
+        ? FleetChecks.CheckRefuge(Patch, Cluster, Policy.NodeOrder())
+        : [];
+
     private IEnumerable<Issue> CheckNeed() => RebootChecks.CheckNeed(Policy, Cluster, Now.Wall);
 
     private IEnumerable<Issue> CheckHolds() =>

@@ -22,7 +22,7 @@ internal sealed class TurnOrder(
             return null;
         var due = FindDueNodes(run, token, patch, view);
         // A waiting node asks this at each poll. That is too often for forecasts.
-        var next = NextNode.Choose(run.Policy.NodeOrder(), token, due, ServiceMap.Of(view));
+        var next = NextNode.Choose(run.Policy.NodeOrder(), token, due, ServiceMap.Of(view), drain: run.Drain);
         return next == run.Node || HasWaitedEnough(run) ? null : next;
     }
 
@@ -56,7 +56,8 @@ internal sealed class TurnOrder(
             return null;
         Func<IEnumerable<string>, IEnumerable<Forecast>>? drainEach =
             run.Drain == DrainMode.None ? null : forecast.DrainEach;
-        return Fact.Try(() => NextNode.Choose(run.Policy.NodeOrder(), token: null, due, ServiceMap.Of(view), drainEach))
+        var order = run.Policy.NodeOrder();
+        return Fact.Try(() => NextNode.Choose(order, token: null, due, ServiceMap.Of(view), drainEach, run.Drain))
             .OrNull();
     }
 

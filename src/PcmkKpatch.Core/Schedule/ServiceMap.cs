@@ -44,8 +44,13 @@ public sealed class ServiceMap
     }
 
     /// <summary>The nodes, the one with the fewest services first.</summary>
-    public IReadOnlyList<string> Sort(IEnumerable<string> nodes) =>
-        [.. nodes.Distinct().OrderBy(node => On(node).Count).ThenBy(node => node, StringComparer.Ordinal)];
+    /// <param name="nodes">The nodes.</param>
+    /// <param name="drain">Without a drain, the idle nodes come last, because they are the refuge (law 12).</param>
+    public IReadOnlyList<string> Sort(IEnumerable<string> nodes, DrainMode drain = DrainMode.Standby) =>
+    [
+        .. nodes.Distinct().OrderBy(node => drain == DrainMode.None && On(node).Count == 0)
+            .ThenBy(node => On(node).Count).ThenBy(node => node, StringComparer.Ordinal),
+    ];
 
     /// <summary>The services that this plan interrupts.</summary>
     public IReadOnlyList<string> FindInterrupted(Forecast plan)

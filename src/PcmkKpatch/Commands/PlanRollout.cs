@@ -31,9 +31,11 @@ internal sealed class PlanRollout(
         // A held node does not take part. If all are held, the plan shows the rollout after that.
         if (nodes.FindAll(node => !planner.IsHeld(node)) is { Count: > 0 } free)
             nodes = free;
-        List<string> sorted = [.. policy.NodeOrder().Sort(ServiceMap.Of(view).Sort(nodes.Select(node => node.Name)))];
         // A reboot drains its node even with drain=none.
         var rebooted = due.FindAll(node => PlanOf(node).NewKernel is not null).ConvertAll(node => node.Name);
+        var drain = rebooted.Count > 0 ? DrainMode.Standby : policy.Drain;
+        var byServices = ServiceMap.Of(view).Sort(nodes.Select(node => node.Name), drain);
+        List<string> sorted = [.. policy.NodeOrder().Sort(byServices)];
         var drained = policy.Drain == DrainMode.None ? sorted.FindAll(rebooted.Contains) : sorted;
         if (policy.Drain == DrainMode.None && drained.Count == 0)
             return new(sorted, [], null);

@@ -29,6 +29,47 @@ public sealed class BadChangeTests
     }
 
     [Test]
+    public void without_a_drain_a_bad_patch_stops_at_the_node_of_its_service(
+        [Values(2, 3, 4, 5)] int nodes, [Values(Harm.Crash, Harm.Warn, Harm.Die)] Harm harm,
+        [Values(20, 55)] int seconds)
+    {
+        var policy = s_policy with { Drain = DrainMode.None, Order = "" };
+        var (story, bad) = Begin(nodes, Change.Patch, "app", harm, seconds, policy);
+        // The first node is idle.
+        story.A.Running["db"] = "Unpromoted";
+        story.B.Running["db"] = "Promoted";
+
+        ExpectRefuge(story, bad, "app", isParked: harm != Harm.Crash);
+        Assert.That((bad.Harmed[0], bad.IsOn(story.A)), Is.EqualTo((story.World.Nodes[^1], false)));
+    }
+
+    [Test]
+    public void without_a_drain_an_idle_node_waits_for_a_busy_one_that_is_held([Values] bool isNamedFirst)
+    {
+        var policy = s_policy with { Drain = DrainMode.None, Order = isNamedFirst ? "nodec" : "" };
+        var (story, bad) = Begin(nodes: 3, Change.Patch, "nothing", Harm.Crash, seconds: 0, policy);
+        var idle = story.World.Nodes[2];
+        story.World.Admin.Hold(story.B);
+
+        story.World.Run(s_long);
+        Assert.That(bad.IsOn(idle), Is.EqualTo(isNamedFirst));
+        story.World.Admin.ClearHold(story.B);
+
+        story.Until(() => story.World.Nodes.TrueForAll(bad.IsOn), "all have it", s_long);
+    }
+
+    [Test]
+    public void without_a_drain_the_pause_waits_for_a_monitor_that_cannot_be_run_by_hand()
+    {
+        var policy = s_policy with { Drain = DrainMode.None, Order = "nodeb" };
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Die, seconds: 20, policy);
+        story.World.Cluster.Resources.MonitorInterval = TimeSpan.FromMinutes(4);
+        story.World.Cluster.Resources.CanBeMonitoredByHand = false;
+
+        ExpectRefuge(story, bad, "app", isParked: true);
+    }
+
+    [Test]
     public void a_node_keeps_its_services_until_another_one_can_run_them_all()
     {
         var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
