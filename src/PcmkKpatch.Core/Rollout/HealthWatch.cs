@@ -11,7 +11,8 @@ internal sealed record HealthResult(
 }
 
 /// <summary>Is the node of a run healthy?</summary>
-internal sealed class HealthWatch(IHealth health, IKernel kernel, StopReasons stops, Func<Moment> clock)
+internal sealed class HealthWatch(
+    IHealth health, IKernel kernel, IHoldStore holds, StopReasons stops, Func<Moment> clock)
 {
     /// <summary>How long the health may be unknown. After that, the node counts as unhealthy.</summary>
     public static readonly TimeSpan LongestUnknown = TimeSpan.FromSeconds(60);
@@ -25,6 +26,9 @@ internal sealed class HealthWatch(IHealth health, IKernel kernel, StopReasons st
         var mayBeDlm = run.Patch is not null && DlmWarnings.MayBeIn(since.KernelLog);
         var patch = mayBeDlm ? kernel.Read().Patch(run.Patch!.Name) : null;
         var problems = Health.Check(before, since, patch);
+        if (run.Patch is { } own && holds.ReadLastKnownQuarantines().Contains(own.BuildId)
+            && kernel.Read().HasInForce(own))
+            problems = [.. problems, new($"{own.Name} has crashed another node, and is quarantined")];
         var unknown = since.Unknown.Count == 0 ? null : $"the node's health could not be read: {since.Unknown[0]}";
         return new HealthResult(problems, unknown, problems.Count == 0 ? before.After(since) : before);
     }

@@ -11,13 +11,13 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private Moment Now => clock();
 
     // The parts answer questions. Only this class changes a phase or a verdict.
-    private StopReasons Stops =>
-        new(ports.Host, ports.Tokens, ports.Rehearsals, ports.Updates, ports.Cluster, ports.Forecast, clock);
+    private StopReasons Stops => new(
+        ports.Host, ports.Tokens, ports.Holds, ports.Rehearsals, ports.Updates, ports.Cluster, ports.Forecast, clock);
 
     private TurnOrder Turns =>
         new(ports.Host, ports.Cluster, ports.Forecast, ports.Rehearsals, ports.Updates, clock);
 
-    private HealthWatch Watch => new(ports.Health, ports.Kernel, Stops, clock);
+    private HealthWatch Watch => new(ports.Health, ports.Kernel, ports.Holds, Stops, clock);
 
     private Probation Probation => Probation.Of(ports, clock);
 

@@ -17,7 +17,7 @@ internal sealed record Ending(Verdict Verdict, string Reason)
 
 /// <summary>Why a run must end, or its node must return early: you, a lost node, or a service that is down.</summary>
 internal sealed class StopReasons(
-    IHost host, ITokenStore tokens, IRehearsalStore rehearsals, IUpdates updates, ICluster cluster,
+    IHost host, ITokenStore tokens, IHoldStore holds, IRehearsalStore rehearsals, IUpdates updates, ICluster cluster,
     IImpactForecast forecast, Func<Moment> clock)
 {
     /// <summary>An abort, a lost token or a cancelled request ends the run, whatever it is doing.</summary>
@@ -44,7 +44,7 @@ internal sealed class StopReasons(
 
     /// <summary>Why a drained node returns to service before its kernel is changed.</summary>
     public Ending? FindBeforeChange(Run run, ClusterView view) =>
-        FindEndOfStandby(run, view) ?? FindReasonToReturn(run, view);
+        FindEndOfStandby(run, view) ?? FindReasonToReturn(run, view) ?? FindQuarantine(run);
 
     /// <summary>Why the wait for a trial under load ends early.</summary>
     public Ending? FindInTrial(Run run, ClusterView view)
@@ -131,6 +131,13 @@ internal sealed class StopReasons(
     private static Ending? FindLossInTrial(Trial trial, ClusterView view) =>
         trial.Nodes.FirstOrDefault(node => view.Node(node) is not { IsLost: false }) is { } lost
             ? new Ending(Verdict.Refused, $"{lost} left the cluster in its trial under load")
+            : null;
+
+    // Once the node has changed, its health decides. And a reboot that was requested cannot be taken back.
+    private Ending? FindQuarantine(Run run) =>
+        run is { Evacuation: Evacuation.None, Rehearsal: null, NewKernel: not { IsRebootRequested: true } }
+        && (run.Patch ?? run.NewKernel?.Patch) is { } patch && holds.ReadLastKnownQuarantines().Contains(patch.BuildId)
+            ? new Ending(Verdict.Refused, $"{patch.Name} has crashed another node, and is quarantined")
             : null;
 
     private bool IsStillRequested(PackageUpdate update) =>

@@ -69,6 +69,22 @@ public sealed class BadChangeTests
         ExpectRefuge(story, bad, "app", isParked: true);
     }
 
+    [TestCase(Phase.Drain, Verdict.Refused)]
+    [TestCase(Phase.Soak, Verdict.Unhealthy)]
+    [TestCase(Phase.Confirm, Verdict.Unhealthy)]
+    [TestCase(Phase.Pause, Verdict.Unhealthy)]
+    public void a_quarantine_ends_the_run_of_another_node(Phase phase, Verdict verdict)
+    {
+        var (story, _) = Begin(3, Change.Patch, "nothing", Harm.Crash, 0, s_policy with { Pause = s_policy.Soak });
+        var patch = SimDisk.Patch(1);
+        story.AtPhase(story.B, phase, world =>
+            world.Cluster.Publish(story.A, new Quarantine("nodea", "before", patch.Name, patch.BuildId, default)));
+
+        story.Until(() => story.B.Disk.Last is not null || story.Token.State == TokenState.Parked, "it ends", s_long);
+
+        Assert.That((story.B.Disk.Last ?? story.B.Disk.Journal)!.Verdict, Is.EqualTo(verdict));
+    }
+
     [Test]
     public void a_node_keeps_its_services_until_another_one_can_run_them_all()
     {
