@@ -12,6 +12,8 @@ internal sealed class UpdateFolder(string folder)
 
     public string ExitCodeOf(string attempt) => Path.Combine(folder, $"{attempt}.exit");
 
+    public string RepairMarkOf(string id) => Path.Combine(folder, $"{id}.unrepaired");
+
     /// <summary>Null if there is no record of that request.</summary>
     /// <exception cref="ToolFailedException">It is damaged, or a newer version wrote it.</exception>
     public PreparedUpdate? Read(string id)

@@ -77,5 +77,15 @@ internal sealed class Updater : IUpdater
         return isRunning ? new(TransactionState.Running) : TransactionScript.ReadResult(_folder, attempt);
     }
 
+    public bool NeedsRepair(string id) => File.Exists(_folder.RepairMarkOf(id));
+
+    public void NoteNeedsRepair(string id, bool isNeeded)
+    {
+        if (isNeeded)
+            Files.WriteDurably(_folder.RepairMarkOf(id), []);
+        else
+            Files.Delete(_folder.RepairMarkOf(id));
+    }
+
     public bool IsRepairRequested() => File.Exists(Paths.Repair);
 }

@@ -78,8 +78,7 @@ public static partial class Catalogue
     public static readonly IssueKind UpdateIncomplete = new(
         "update.incomplete",
         "{node} stays out of the cluster, because its update is incomplete: {reason}",
-        "on {node}, fix the cause. Then repeat the update there, and let the run continue: pcmk-kpatch update "
-            + "--repair. Only if you have repaired it by hand, run there instead: pcmk-kpatch abort");
+        "fix that cause, and repeat the update. On {node}: pcmk-kpatch update --repair");
 
     public static readonly IssueKind UpdateNotJoined = new(
         "update.not-joined",

@@ -63,6 +63,11 @@ public interface IUpdater
 
     Transaction ReadTransaction(string attempt);
 
+    /// <summary>A transaction of that update has gone wrong, and none has completed since.</summary>
+    bool NeedsRepair(string id);
+
+    void NoteNeedsRepair(string id, bool isNeeded);
+
     /// <summary>You have typed "update --repair", and no transaction was started since.</summary>
     bool IsRepairRequested();
 }

@@ -13,6 +13,8 @@ public sealed partial class NodeRun
         var view = Stops.ReadWhileWaiting(run);
         if (Stops.FindEndOfStandby(run, view) is { } end)
             return ReturnToService(returned with { Reason = $"{run.Reason}; then {end.Reason}" });
+        if (RepairParked(run) is { } repair)
+            return repair;
         var reason = ParkedAdvice.DescribeStay(run.Reason, run.WhyServicesStay);
         var parked = KeepTokenParked(run, reason);
         if (BeginEvacuation(run) is { } step)

@@ -94,7 +94,7 @@ public sealed partial class NodeRun
         {
             Cluster = view,
             // When the patch is loaded, the reboot is over.
-            NewKernel = run.Phase is Phase.Leave or Phase.Reboot ? run.NewKernel : null,
+            NewKernel = run.Phase is Phase.Leave or Phase.Reboot or Phase.Parked ? run.NewKernel : null,
         };
         if (preflight.Ask(Stage.Load).Refusal is { } refusal)
             return refusal;

@@ -46,7 +46,7 @@ public sealed partial class NodeRun
         if (token?.IsHeldBy(run.Node, run.Id) != true
             || (token.State == TokenState.Held && token.IsReboot == isRebooting))
             return true;
-        var whileAway = run.Phase == Phase.Leave ? TokenUse.Update : TokenUse.Reboot;
+        var whileAway = run.Phase is Phase.Leave or Phase.Parked ? TokenUse.Update : TokenUse.Reboot;
         var use = isRebooting ? whileAway : TokenUse.Run;
         // Nothing is loaded before the reboot.
         var build = isRebooting ? "" : run.NewKernel?.Patch?.BuildId ?? "";

@@ -67,7 +67,7 @@ public sealed partial class NodeRun
             TransactionState.Running when Elapsed(run) <= s_longTransaction => StepResult.Wait(run, s_poll, progress),
             TransactionState.Running => StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy(
                 $"{progress} takes more than an hour", "see what it waits for: systemctl status pcmk-kpatch-update")),
-            TransactionState.Interrupted => LeaveIncomplete(run, "the transaction was interrupted"),
+            TransactionState.Interrupted => RepairOnce(run) ?? LeaveIncomplete(run, "the transaction was interrupted"),
             TransactionState.Ended when run.Update.IsByHook => EndWorkOfHook(run, transaction.Error),
             TransactionState.Ended => VerifyUpdate(run, transaction.Error),
         };
@@ -82,10 +82,11 @@ public sealed partial class NodeRun
             return WaitForStop(run);
         }
 
-        if (run.Update!.IsByHook)
+        var isRepair = run.Update!.Repairs > 0 || ports.Updater.NeedsRepair(run.Update.Id);
+        if (run.Update.IsByHook)
             ports.Updater.StartHook(attempt, HookCall.Of(run, Phase.Drained));
         else
-            ports.Updater.StartTransaction(attempt, ReadPrepared(run), isRepair: run.Update.Repairs > 0);
+            ports.Updater.StartTransaction(attempt, ReadPrepared(run), isRepair);
         return StepResult.Wait(run, s_poll, DescribeWork(run));
     }
 
@@ -100,7 +101,7 @@ public sealed partial class NodeRun
             return LeaveIncomplete(run, $"the hook {HookCall.Of(run, Phase.Drained)} has failed: {error}");
         var planned = run.NewKernel!;
         var next = run.Update!.SkipsReboot ? null : ports.BootLoader.ReadNextKernel().OrNull();
-        return ContinueUpdated(run with { NewKernel = planned with { To = next ?? planned.From } }, error: null);
+        return ContinueUpdated(run with { NewKernel = planned with { To = next ?? planned.From } });
     }
 
     private PreparedUpdate ReadPrepared(Run run) => ports.Updater.ReadPrepared(run.Update!.Id)
@@ -123,19 +124,37 @@ public sealed partial class NodeRun
             // After an interruption, files may have changed although the database has not.
             return result.IsUntouched && run.Update!.Repairs == 0
                 ? Fail(run, Verdict.UpdateFailed, $"nothing was installed on {run.Node}: {error ?? problem.Why}")
-                : LeaveIncomplete(run, error is null ? problem.ToString() : $"{problem}; {error}");
+                : RepairOnce(run) ?? LeaveIncomplete(run, error is null ? problem.ToString() : $"{problem}; {error}");
         }
 
-        return ContinueUpdated(run, error);
+        // A scriptlet has failed. The RPM database does not show that.
+        if (error is not null)
+            return RepairOnce(run) ?? ParkAfterUpdate(run, error);
+        ports.Updater.NoteNeedsRepair(run.Update!.Id, false);
+        return ContinueUpdated(run);
     }
 
-    private StepResult ContinueUpdated(Run run, string? error)
+    // A later run must repair the packages too, if you abort this one. Null if it has tried a repair already.
+    private StepResult? RepairOnce(Run run)
+    {
+        ports.Updater.NoteNeedsRepair(run.Update!.Id, true);
+        return run.Update.Repairs == 0
+            ? BeginRepair(run) with { Message = "the transaction has not completed, so it is repeated once" }
+            : null;
+    }
+
+    private StepResult ContinueUpdated(Run run)
     {
         run = run.With(run.Update! with { IsInstalled = true });
         if (run.Update!.SkipsReboot)
             return GoToNext(run);
-        if ((error ?? PrepareBootLoader(run.NewKernel!) ?? FindMissingModules(run)) is not { } failure)
-            return GoToNext(run with { NewKernel = WithRebootRequested(run.NewKernel!) });
+        return (PrepareBootLoader(run.NewKernel!) ?? FindMissingModules(run)) is { } failure
+            ? ParkAfterUpdate(run, failure)
+            : GoToNext(run with { NewKernel = WithRebootRequested(run.NewKernel!) });
+    }
+
+    private StepResult ParkAfterUpdate(Run run, string failure)
+    {
         KeepOldKernel(run);
         return LeaveParked(run with { Verdict = Verdict.UpdateFailed, Reason = ParkedAdvice.AfterUpdate + failure });
     }
@@ -204,6 +223,19 @@ public sealed partial class NodeRun
         var text = NodeState.JoinRemedy(issue.ToString(), issue.Remedy);
         ports.Software.Explain(text);
         return StepResult.WaitForYou(run, s_idlePoll, text);
+    }
+
+    // The parked node has joined, so it leaves the cluster as it did before the update. Null if it stays for now.
+    private StepResult? RepairParked(Run run)
+    {
+        if (!OperatorRules.IsParkedForRepair(run) || !ports.Updater.IsRepairRequested() || !HasToken(run))
+            return null;
+        if (CheckBeforeChange(run, ports.Kernel.Read(), ports.Cluster.Read()) is { } issue)
+            return StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy($"parked: {issue}", issue.Remedy));
+        if (!SetRebootToken(run, isRebooting: true))
+            return StepResult.Wait(run, s_readBack, "parked: about to leave the cluster for the repair");
+        ports.Cluster.BumpCibVersion();
+        return BeginRepair(run);
     }
 
     private StepResult BeginRepair(Run run)

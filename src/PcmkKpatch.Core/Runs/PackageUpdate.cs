@@ -90,7 +90,7 @@ public sealed record PackageUpdate(string Id, int Packages, bool HasPacemaker)
     /// <summary>The run has stopped the cluster on its node, or was about to, and has not started it again.</summary>
     public bool IsAway { get; init; }
 
-    /// <summary>How often you have had the transaction repeated.</summary>
+    /// <summary>How often the transaction was repeated: once by the run itself, and then on your request.</summary>
     public int Repairs { get; init; }
 
     /// <summary>The RPM database has all packages, or the hook has succeeded.</summary>

@@ -21,27 +21,40 @@ public sealed record ResumePlan(string? Refusal, RehearsalRequest? Cancels = nul
 public static class OperatorRules
 {
     /// <param name="journal">The journal of this node.</param>
-    /// <param name="hasToken">Asks whether the token names this node.</param>
-    public static AbortPlan Abort(JournalEntry journal, Func<bool> hasToken) => journal switch
+    /// <param name="node">Returns the name of this node.</param>
+    /// <param name="readToken">Reads the token.</param>
+    public static AbortPlan Abort(JournalEntry journal, Func<string> node, Func<Token?> readToken) => journal switch
     {
         // The token can name a run that has ended, for example after an old CIB was restored. If the agent is stopped
         // here, as in an administrator's standby, only this command notices that.
-        { Run: null, Damaged: null } =>
-            new(hasToken() ? null : "this node has no run to abort. To see which node has one: pcmk-kpatch status"),
+        { Run: null, Damaged: null } when readToken() is var token => new(
+            token?.IsHeldOn(node()) == true ? null : $"this node has no run to abort. {NameHolder(token, node())}"),
         // The same may happen after a worker has ended while it waited. Or the run has just taken the token.
-        { Run: { Phase: Phase.Acquire } waiting } when !hasToken() => new(
-            "this node is only waiting for its turn, and nothing was changed. To prevent that its run begins: "
-            + $"pcmk-kpatch hold {waiting.Node}"),
+        { Run: { Phase: Phase.Acquire } waiting } when readToken() is var token && token?.IsHeldOn(node()) != true =>
+            new("this node is only waiting for its turn, and nothing was changed. " + (token?.State == TokenState.Parked
+                ? NameHolder(token, waiting.Node)
+                : $"To prevent that its run begins: pcmk-kpatch hold {waiting.Node}")),
         _ => new(Refusal: null, WritesRequest: true),
     };
 
     /// <summary>Null if "update --repair" may have the packages of this node installed once more.</summary>
-    public static string? FindWhyNoRepair(Run? run, Func<ClusterState> readState) => run?.Phase switch
-    {
-        Phase.Repair => null,
-        Phase.Join when readState() != ClusterState.Running => null,
-        _ => "no update waits for a repair on this node. To see what does: pcmk-kpatch status",
-    };
+    public static string? FindWhyNoRepair(Run? run, Func<ClusterState> readState, Func<Token?> readToken) =>
+        run?.Phase switch
+        {
+            Phase.Repair => null,
+            Phase.Parked when IsParkedForRepair(run) => null,
+            Phase.Join when readState() != ClusterState.Running => null,
+            _ => $"no update waits for a repair on this node. {NameHolder(readToken(), run?.Node)}",
+        };
+
+    /// <summary>The node is parked, because its packages are not as they should be.</summary>
+    public static bool IsParkedForRepair(Run run) => run is { Verdict: Verdict.UpdateFailed, Update: not null };
+
+    private static string NameHolder(Token? token, string? here) =>
+        token is { State: TokenState.Held or TokenState.Parked } && token.Node != here
+            ? $"{token.Node} is {(token.State == TokenState.Parked ? "parked" : "in its run")}. See what to do there: "
+                + "pcmk-kpatch status"
+            : "See what to do: pcmk-kpatch status";
 
     /// <summary>
     /// The rollout is halted then, not free: you look at what that node left behind first, and "resume" is a second

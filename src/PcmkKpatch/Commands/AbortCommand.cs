@@ -18,7 +18,7 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
     public int Execute()
     {
         var entry = JournalFile.OfThisNode.Read();
-        var plan = OperatorRules.Abort(entry, hasToken: () => tokens.Read()?.IsHeldOn(host.Node) == true);
+        var plan = OperatorRules.Abort(entry, () => host.Node, tokens.Read);
         if (plan.Refusal is { } refusal)
             return Terminal.Refuse(refusal);
         if (!plan.WritesRequest)

@@ -5,7 +5,7 @@ internal static class UpdateRepair
 {
     public static int Execute()
     {
-        if (OperatorRules.FindWhyNoRepair(ReadRun(), new ClusterSoftware().ReadState) is { } why)
+        if (OperatorRules.FindWhyNoRepair(ReadRun(), new ClusterSoftware().ReadState, ReadToken) is { } why)
             return Terminal.Refuse(why);
         var (since, repairs) = (DateTimeOffset.UtcNow, ReadRun()!.Update!.Repairs);
         // The reboot may end this command before it has seen the result.
@@ -27,6 +27,8 @@ internal static class UpdateRepair
         Terminal.Print("The repair has failed. See what to do: pcmk-kpatch status");
         return Exit.ActionRequired;
     }
+
+    private static Token? ReadToken() => CibOnDisk.Read().Token;
 
     private static Run? ReadRun() => JournalFile.OfThisNode.Read().Run;
 }

@@ -55,6 +55,11 @@ internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
     Transaction IUpdater.ReadTransaction(string attempt) =>
         Call("Updater.ReadTransaction", () => Packages.Read(attempt));
 
+    bool IUpdater.NeedsRepair(string id) => Packages.Unrepaired.Contains(id);
+
+    void IUpdater.NoteNeedsRepair(string id, bool isNeeded) =>
+        Call("Updater.NoteNeedsRepair", () => isNeeded ? Packages.Unrepaired.Add(id) : Packages.Unrepaired.Remove(id));
+
     bool IUpdater.IsRepairRequested() => Packages.IsRepairRequested;
 
     ClusterState IClusterSoftware.ReadState() => Call("Software.ReadState", () => node switch

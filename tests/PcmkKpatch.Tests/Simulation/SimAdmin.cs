@@ -199,7 +199,7 @@ internal sealed class SimAdmin(World world)
         if (!node.PoweredOn)
             return;
         var journal = new JournalEntry(node.Disk.Journal, node.Disk.Damaged ? "damaged" : null);
-        var plan = OperatorRules.Abort(journal, () => node.Partition?.Cib.ParsedToken.IsHeldOn(node.Name) == true);
+        var plan = OperatorRules.Abort(journal, () => node.Name, () => node.Partition?.Cib.ParsedToken);
         world.Trace.Note(world.Now, "admin", $"abort on {node}:", plan);
         if (plan.Refusal is not null)
             return;

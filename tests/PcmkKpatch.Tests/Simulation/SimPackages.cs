@@ -63,6 +63,12 @@ internal sealed class SimPackages(World world, SimNode node)
 
     public bool IsRepairRequested { get; set; }
 
+    /// <summary>The updates for which the program has noted that they need a repair.</summary>
+    public HashSet<string> Unrepaired { get; } = [];
+
+    /// <summary>The packages whose scriptlet has failed, and has not run again.</summary>
+    public HashSet<InstalledPackage> Unfinished { get; } = [];
+
     /// <summary>A transaction has begun to change files, and none has completed since.</summary>
     public bool IsHalfUpdated { get; set; }
 
@@ -226,6 +232,10 @@ internal sealed class SimPackages(World world, SimNode node)
         if (update.Changes.All(change => Installed.Contains(change.New!) && !Installed.Contains(change.Old!)))
             (IsHalfUpdated, Completed) = (false, (update.Id, node.BootCount));
         node.HasOldPacemaker = node.HasOldPacemaker && !Installed.Contains(Package("pacemaker", "2"));
+        if (outcome == TransactionOutcome.PostFails)
+            Unfinished.UnionWith(files.Take(1));
+        else
+            Unfinished.ExceptWith(files);
         var isError = outcome is TransactionOutcome.PreFails or TransactionOutcome.PostFails;
         End(attempt, new(TransactionState.Ended, isError ? "Error in a scriptlet in rpm package app" : null));
     }

@@ -41,7 +41,7 @@ internal sealed class SimUpdates(World world)
     public string? Repair(SimNode node)
     {
         var software = new SimPorts(world, node) { IsReliable = true }.All.Software;
-        if (OperatorRules.FindWhyNoRepair(node.Disk.Journal, software.ReadState) is { } why)
+        if (OperatorRules.FindWhyNoRepair(node.Disk.Journal, software.ReadState, () => node.StoredCib.Token) is { } why)
             return why;
         world.Trace.Note(world.Now, "admin", "repairs the update on", node);
         node.Packages.IsRepairRequested = true;

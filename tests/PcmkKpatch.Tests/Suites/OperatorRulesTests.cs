@@ -42,7 +42,11 @@ public sealed class OperatorRulesTests
     public void without_a_run_abort_needs_the_token_or_a_damaged_journal(
         string? damaged, bool hasToken, bool isRefused, bool writesRequest)
     {
-        var plan = OperatorRules.Abort(new JournalEntry(null, damaged), () => hasToken);
+        var token = Token.Parked(hasToken ? "a" : "b", "run", "boot", default, "oops");
+
+        var plan = OperatorRules.Abort(new JournalEntry(null, damaged), () => "a", () => token);
+
+        Assert.That(plan.Refusal, Is.Null.Or.Contain("b is parked"));
 
         Assert.That((plan.Refusal is not null, plan.WritesRequest), Is.EqualTo((isRefused, writesRequest)));
     }

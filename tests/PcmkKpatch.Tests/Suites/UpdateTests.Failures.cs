@@ -19,7 +19,7 @@ public sealed partial class UpdateTests
     }
 
     [Test]
-    public void after_a_failed_scriptlet_the_node_joins_parked_with_its_old_kernel()
+    public void after_a_failed_scriptlet_the_node_joins_parked_until_it_is_repaired([Values] bool isAborted)
     {
         var story = Failing(TransactionOutcome.PostFails).UntilEnded();
 
@@ -30,9 +30,18 @@ public sealed partial class UpdateTests
         ExpectOthersUnchanged(story);
 
         story.A.Packages.NextOutcome = TransactionOutcome.Complete;
-        story.World.Admin.Abort(story.A);
-        story.UntilEnded().World.Admin.Resume();
+        if (isAborted)
+        {
+            story.World.Admin.Abort(story.A);
+            story.UntilEnded().World.Admin.Resume();
+        }
+        else
+        {
+            Assert.That(story.World.Admin.Updates.Repair(story.A), Is.Null);
+        }
+
         ExpectAllUpdated(story);
+        Assert.That(story.A.Packages.Unfinished, Is.Empty);
     }
 
     [TestCase("drbd", "", false)]
@@ -92,10 +101,11 @@ public sealed partial class UpdateTests
     }
 
     [Test]
-    public void after_a_power_cut_in_the_transaction_the_node_does_not_join_and_the_others_notify_you()
+    public void if_the_repair_after_a_power_cut_fails_the_node_does_not_join_and_the_others_notify_you()
     {
         var story = Requested();
         story.Until(() => story.A.Packages.Installed.Contains(s_newApp), "half is installed").A.PowerOff("power cut");
+        story.A.Packages.NextOutcome = TransactionOutcome.Killed;
 
         story.UntilEnded().World.Run(Policy.LongestBoot + TimeSpan.FromMinutes(1));
 
@@ -124,7 +134,9 @@ public sealed partial class UpdateTests
     {
         var story = Failing(TransactionOutcome.PostFails).UntilEnded();
 
-        Assert.That(story.World.Nodes.Select(story.World.Admin.Updates.Repair), Is.All.Not.Null);
+        Assert.That(
+            story.World.Nodes.Skip(1).Select(story.World.Admin.Updates.Repair),
+            Has.All.Contain("nodea is parked"));
     }
 
     [Test]

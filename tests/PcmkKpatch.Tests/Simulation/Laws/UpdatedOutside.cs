@@ -7,6 +7,14 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 /// </summary>
 internal sealed class UpdatedOutside(World world) : Law(world)
 {
+    public override void Closing(SimNode node, Run? run)
+    {
+        if (run is { Update: { IsInstalled: true, IsByHook: false } update } && run.Verdict.IsSuccess()
+            && node.Packages.Prepared.GetValueOrDefault(update.Id)?.ListArriving() is { } files
+            && files.FirstOrDefault(node.Packages.Unfinished.Contains) is { } package)
+            Violated($"{node} reports {package.Name} as updated, although its scriptlet has failed");
+    }
+
     private readonly HashSet<SimNode> _aborted = [];
 
     public override void StandbyAsked(SimNode node, bool set)
