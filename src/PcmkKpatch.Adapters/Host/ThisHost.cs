@@ -48,6 +48,8 @@ internal sealed class ThisHost(Func<string> node) : IHost
 
     public bool IsAbortRequested() => File.Exists(Paths.Abort);
 
+    public long ReadLastAbort() => File.GetLastWriteTimeUtc(Paths.Abort).Ticks;
+
     public string? ReadWhoAborted() =>
         FactReader.Try(() => Files.ReadSmall(Paths.Abort)).OrNull()?.Trim() is { Length: > 0 } name ? name : null;
 

@@ -76,6 +76,12 @@ public static partial class Catalogue
         "this node's corosync membership has no quorum",
         "bring the missing nodes back; see: corosync-quorumtool -s");
 
+    public static readonly IssueKind ClusterIsolated = new(
+        "cluster.isolated",
+        "{node} has no quorum, so it cannot run any service. It cannot see {others}",
+        "bring {others} back. Only if you are certain that no other node is powered on, run on "
+            + "{node}: pcs quorum {command}");
+
     public static readonly IssueKind ClusterMaintenance = new(
         "cluster.maintenance", "the cluster is in maintenance mode", "pcs property set maintenance-mode=false");
 

@@ -31,6 +31,21 @@ public static class ClusterChecks
                 yield return Catalogue.ClusterNodeMaintenance.With(node.Name);
         }
     }
+
+    /// <summary>How to get quorum on this node. Null if it has it.</summary>
+    public static Issue? CheckIsolation(ClusterView view, IImpactForecast forecast)
+    {
+        if (view.QuorumByMembership)
+            return null;
+        // "unblock" only works with wait_for_all, which two_node implies.
+        var command = Fact.Try(forecast.Votes).OrNull() is { WaitForAll: false } votes
+            ? $"expected-votes {votes.Total}"
+            : "unblock";
+        var others = view.Nodes.Where(node => node.IsMember && node.Name != view.LocalNode).ToList();
+        // The CIB may be older than the loss.
+        var lost = others.Exists(node => node.IsLost) ? others.FindAll(node => node.IsLost) : others;
+        return Catalogue.ClusterIsolated.With(view.LocalNode, lost.ConvertAll(node => node.Name), command);
+    }
 }
 
 /// <summary>May a node take the token? The atomic change of the token has the last word.</summary>

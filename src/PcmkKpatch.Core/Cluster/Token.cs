@@ -98,13 +98,25 @@ public sealed record Token
     /// <summary>The holder is out of the cluster on purpose, and returns after a reboot.</summary>
     public bool IsReboot => State == TokenState.Held && Use is TokenUse.Reboot or TokenUse.Update;
 
+    /// <summary>After this time, the holder should be back in the cluster. Null if it has not said that.</summary>
+    public TimeSpan? LongestAbsence => IsReboot && Reason.Split(' ') is ["back", "within", var seconds, "s"]
+        ? CibText.Seconds(seconds)
+        : null;
+
     /// <summary>The free token that this node should take next. Null: any node may.</summary>
     public static Token FreeFor(string? next) =>
         next is null ? Free : Parse($"{Free.Text} {NextWord}={CibText.Escape(next)}");
 
     public static Token Held(
-        string node, string run, string boot, DateTimeOffset since, TokenUse use = TokenUse.Run, string build = "") =>
-        Make("held", node, run, boot, since, use, build, by: "", why: "");
+        string node,
+        string run,
+        string boot,
+        DateTimeOffset since,
+        TokenUse use = TokenUse.Run,
+        string build = "",
+        TimeSpan? longestAbsence = null) => Make(
+            "held", node, run, boot, since, use, build, by: "",
+            why: longestAbsence is { } time ? $"back within {CibText.OfSeconds(time)} s" : "");
 
     public static Token Parked(
         string node,

@@ -93,9 +93,12 @@ public sealed record Policy
     /// <summary>Large servers check their memory for half an hour before they boot.</summary>
     public static TimeSpan LongestBoot => TimeSpan.FromMinutes(45);
 
+    /// <summary>How long a node may stay out of the cluster, if its last absence is not known.</summary>
+    public static TimeSpan UsualAbsence => TimeSpan.FromMinutes(10);
+
     /// <summary>True if the holder should have released the token, or returned from its reboot, by now.</summary>
     public bool IsOverdue(Token token, DateTimeOffset now) => token.State == TokenState.Held
-        && token.IsOlderThan(token.IsReboot ? LongestBoot : LongestRun, now);
+        && token.IsOlderThan(token.IsReboot ? token.LongestAbsence ?? UsualAbsence : LongestRun, now);
 
     /// <summary>A patch is tried under load (law 12). With drain=none, it is loaded under load anyway.</summary>
     /// <param name="withReboot">The nodes are rebooted, which always drains them.</param>

@@ -59,6 +59,9 @@ public interface IHost
 
     bool IsAbortRequested();
 
+    /// <summary>Changes with each abort that you type, also with a second one. Does not throw.</summary>
+    long ReadLastAbort();
+
     /// <summary>Who requested the abort. Null if that is unknown. Does not throw.</summary>
     string? ReadWhoAborted();
 

@@ -42,7 +42,7 @@ public sealed partial class NodeRun
             return StepResult.Wait(run, s_idlePoll, $"waiting until {run.Node} has joined the cluster");
         var needed = Stops.FindNeeded(run, view);
         bool IsNeeded() => (needed = Stops.FindNeeded(run, Stops.ReadWhileWaiting(run))) is { Count: > 0 };
-        var answer = needed is { Count: > 0 } ? new HookAnswer(null) : CallHook(run, IsNeeded);
+        var answer = needed is { Count: > 0 } ? new HookAnswer(null) : CallOnWayBack(run, IsNeeded);
         var next = needed is { Count: > 0 }
             ? GoToNext(run) with { Message = Describe(run, answer, $"gave way to {string.Join(", ", needed)}") }
             : EndCall(run, answer);
@@ -54,7 +54,15 @@ public sealed partial class NodeRun
     }
 
     private StepResult CallAfterReturn(Run run) =>
-        EndCall(run with { Hook = run.Hook! with { IsOver = true } }, CallHook(run, mustEnd: null));
+        EndCall(run with { Hook = run.Hook! with { IsOver = true } }, CallOnWayBack(run, mustEnd: () => false));
+
+    // These calls are also owed after an abort. Only one that you type meanwhile ends them.
+    private HookAnswer CallOnWayBack(Run run, Func<bool> mustEnd)
+    {
+        var (before, isAborted) = (ports.Host.ReadLastAbort(), false);
+        var answer = CallHook(run, () => (isAborted = ports.Host.ReadLastAbort() != before) || mustEnd());
+        return isAborted ? answer with { Failure = $"it was ended, because {Stops.DescribeAbort()}" } : answer;
+    }
 
     // The node is on its way back, and continues in any case.
     private StepResult EndCall(Run run, HookAnswer answer)

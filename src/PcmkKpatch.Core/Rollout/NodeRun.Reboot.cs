@@ -50,9 +50,13 @@ public sealed partial class NodeRun
         var use = isRebooting ? whileAway : TokenUse.Run;
         // Nothing is loaded before the reboot.
         var build = isRebooting ? "" : run.NewKernel?.Patch?.BuildId ?? "";
-        _ = ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, use, build));
+        var absence = isRebooting ? FindLongestAbsence(run, use) : null;
+        _ = ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, use, build, absence));
         return false;
     }
+
+    private TimeSpan? FindLongestAbsence(Run run, TokenUse use) =>
+        Absence.FindLongest(ports.Trials.ReadHistories(), run.Node, isUpdate: use == TokenUse.Update);
 
     private StepResult PrepareReboot(Run run, KernelChange planned, KernelView kernel)
     {

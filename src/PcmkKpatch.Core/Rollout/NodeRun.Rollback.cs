@@ -38,7 +38,9 @@ public sealed partial class NodeRun
     // may never come back (law 7). A rollback must not wait for this.
     private void AnnounceRollback(Run run) => _ = Fact.Try(() =>
         ports.Tokens.Read() is { State: TokenState.Held, IsReboot: false } token && token.IsHeldBy(run.Node, run.Id)
-        && ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, TokenUse.Reboot, token.Build)));
+        && ports.Tokens.Swap(token, Token.Held(
+            run.Node, run.Id, run.Boot, Now.Wall, TokenUse.Reboot, token.Build,
+            FindLongestAbsence(run, TokenUse.Reboot))));
 
     // Null if the unhealthy node may be rebooted now. If it must not be rebooted, it is parked.
     private StepResult? WaitBeforeRollback(Run run)

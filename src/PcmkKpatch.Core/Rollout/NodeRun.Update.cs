@@ -228,7 +228,7 @@ public sealed partial class NodeRun
     // The parked node has joined, so it leaves the cluster as it did before the update. Null if it stays for now.
     private StepResult? RepairParked(Run run)
     {
-        if (!OperatorRules.IsParkedForRepair(run) || !ports.Updater.IsRepairRequested() || !HasToken(run))
+        if (!run.HasFailedUpdate || !ports.Updater.IsRepairRequested() || !HasToken(run))
             return null;
         if (CheckBeforeChange(run, ports.Kernel.Read(), ports.Cluster.Read()) is { } issue)
             return StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy($"parked: {issue}", issue.Remedy));

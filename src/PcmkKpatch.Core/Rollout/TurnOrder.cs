@@ -22,7 +22,7 @@ internal sealed class TurnOrder(
             return null;
         var due = FindDueNodes(run, token, patch, view);
         // A waiting node asks this at each poll. That is too often for forecasts.
-        var next = NextNode.Choose(run.Policy.NodeOrder(), token, due, ServiceMap.Of(view), drain: run.Drain);
+        var next = NextNode.Choose(run.Policy.NodeOrder(), token, due, ServiceMap.Of(view), null, IsIdleLast(run));
         return next == run.Node || HasWaitedEnough(run) ? null : next;
     }
 
@@ -57,9 +57,11 @@ internal sealed class TurnOrder(
         Func<IEnumerable<string>, IEnumerable<Forecast>>? drainEach =
             run.Drain == DrainMode.None ? null : forecast.DrainEach;
         var order = run.Policy.NodeOrder();
-        return Fact.Try(() => NextNode.Choose(order, token: null, due, ServiceMap.Of(view), drainEach, run.Drain))
+        return Fact.Try(() => NextNode.Choose(order, null, due, ServiceMap.Of(view), drainEach, IsIdleLast(run)))
             .OrNull();
     }
+
+    private static bool IsIdleLast(Run run) => run.Drain == DrainMode.None;
 
     // This node, and the others on which something is due. If nobody has chosen one of them, some may not have noticed
     // yet that something is due.

@@ -50,6 +50,10 @@ public sealed record Run
     [JsonIgnore]
     public PackageUpdate? Update => NewKernel?.Update;
 
+    /// <summary>Its packages are not as they should be, so a repair may help.</summary>
+    [JsonIgnore]
+    public bool HasFailedUpdate => Verdict == Verdict.UpdateFailed && Update is not null;
+
     /// <summary>
     /// The patch to load; null before <see cref="Phase.Gate"/>, and before <see cref="Phase.Rejoin"/> if the run
     /// reboots the node.

@@ -17,21 +17,21 @@ public static class NextNode
     /// Forecasts what follows if each of these nodes is drained. It is only called if nothing else decides, and only
     /// read as far as needed. Null: only count the services on each node.
     /// </param>
-    /// <param name="drain">How the nodes are drained.</param>
+    /// <param name="isIdleLast">No node is drained, so those without services come last.</param>
     public static string Choose(
         Order order,
         Token? token,
         IReadOnlyCollection<string> due,
         ServiceMap services,
         Func<IEnumerable<string>, IEnumerable<Forecast>>? drainEach = null,
-        DrainMode drain = DrainMode.Standby)
+        bool isIdleLast = false)
     {
         var named = due.FirstOrDefault(node => token?.IsHeldOn(node) == true)
             ?? order.First(due)
             ?? due.FirstOrDefault(node => node == token?.Next);
         if (named is not null)
             return named;
-        var sorted = services.Sort(due, drain);
+        var sorted = services.Sort(due, isIdleLast);
         return drainEach is null || sorted.Count == 1
             ? sorted[0]
             : FindBest(services, due, drainEach(sorted)) ?? sorted[0];

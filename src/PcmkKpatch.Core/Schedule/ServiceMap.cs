@@ -45,10 +45,10 @@ public sealed class ServiceMap
 
     /// <summary>The nodes, the one with the fewest services first.</summary>
     /// <param name="nodes">The nodes.</param>
-    /// <param name="drain">Without a drain, the idle nodes come last, because they are the refuge (law 12).</param>
-    public IReadOnlyList<string> Sort(IEnumerable<string> nodes, DrainMode drain = DrainMode.Standby) =>
+    /// <param name="isIdleLast">Without a drain, the idle nodes are the refuge (law 12).</param>
+    public IReadOnlyList<string> Sort(IEnumerable<string> nodes, bool isIdleLast = false) =>
     [
-        .. nodes.Distinct().OrderBy(node => drain == DrainMode.None && On(node).Count == 0)
+        .. nodes.Distinct().OrderBy(node => isIdleLast && On(node).Count == 0)
             .ThenBy(node => On(node).Count).ThenBy(node => node, StringComparer.Ordinal),
     ];
 

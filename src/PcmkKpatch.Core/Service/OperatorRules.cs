@@ -42,13 +42,10 @@ public static class OperatorRules
         run?.Phase switch
         {
             Phase.Repair => null,
-            Phase.Parked when IsParkedForRepair(run) => null,
+            Phase.Parked when run.HasFailedUpdate => null,
             Phase.Join when readState() != ClusterState.Running => null,
             _ => $"no update waits for a repair on this node. {NameHolder(readToken(), run?.Node)}",
         };
-
-    /// <summary>The node is parked, because its packages are not as they should be.</summary>
-    public static bool IsParkedForRepair(Run run) => run is { Verdict: Verdict.UpdateFailed, Update: not null };
 
     private static string NameHolder(Token? token, string? here) =>
         token is { State: TokenState.Held or TokenState.Parked } && token.Node != here

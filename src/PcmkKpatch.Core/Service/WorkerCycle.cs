@@ -12,6 +12,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
     private readonly IWorkerProcess _process = worker.Process;
     private readonly WorkerNotices _notices = new(ports, worker, times);
     private readonly WorkerPublishing _publishing = new(ports, worker);
+    private readonly QuorumWatch _quorum = new(ports, worker.Process);
     private StoredCib? _cibBeforeStep;
     private long _lastStart;
     private int _failures;
@@ -106,6 +107,8 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         var isByHand = ports.Host.IsDebugStart;
         var step = _process.Tick();
         _failures = 0;
+        if (_quorum.FindProblem(step.Run) is { } problem && step.After > TimeSpan.Zero)
+            step = StepResult.WaitForYou(step.Run!, step.After.Value, problem) with { PreviousRun = step.PreviousRun };
         // You typed debug-start during this step. It would fail with a reason that may not apply to it.
         if (step is { ActionRequired: true, Run.Phase: Phase.Acquire } && _process.LastStart != _lastStart)
             return TimeSpan.Zero;
@@ -140,7 +143,10 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
     {
         var pause = TimeSpan.FromSeconds(Math.Min(times.LongestPause.TotalSeconds, Math.Pow(2, _failures++)));
         var isReported = _failures >= FailuresUntilNotice;
-        _notices.ReportFailure(error.Message, pause, notifies: isReported);
+        var ofQuorum = _quorum.FindProblem(Fact.Try(ports.Journal.Read).OrNull()?.Run);
+        _notices.ReportFailure(error.Message, pause, notifies: isReported && ofQuorum is null);
+        if (ofQuorum is not null)
+            _notices.RequireAction(Event.ActionRequired, ofQuorum);
         _publishing.PublishFailure(error as ToolFailedException ?? new("a file", null, error.Message), isReported);
         return pause;
     }

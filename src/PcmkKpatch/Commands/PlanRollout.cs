@@ -33,8 +33,8 @@ internal sealed class PlanRollout(
             nodes = free;
         // A reboot drains its node even with drain=none.
         var rebooted = due.FindAll(node => PlanOf(node).NewKernel is not null).ConvertAll(node => node.Name);
-        var drain = rebooted.Count > 0 ? DrainMode.Standby : policy.Drain;
-        var byServices = ServiceMap.Of(view).Sort(nodes.Select(node => node.Name), drain);
+        var isIdleLast = policy.Drain == DrainMode.None && rebooted.Count == 0;
+        var byServices = ServiceMap.Of(view).Sort(nodes.Select(node => node.Name), isIdleLast);
         List<string> sorted = [.. policy.NodeOrder().Sort(byServices)];
         var drained = policy.Drain == DrainMode.None ? sorted.FindAll(rebooted.Contains) : sorted;
         if (policy.Drain == DrainMode.None && drained.Count == 0)

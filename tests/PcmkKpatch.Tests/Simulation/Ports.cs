@@ -270,6 +270,8 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     bool IHost.IsAbortRequested() => Call("Host.IsAbortRequested", () => node.IsAbortRequested);
 
+    long IHost.ReadLastAbort() => node.Aborts;
+
     string? IHost.ReadWhoAborted() => node.Aborter;
 
     void IHost.ClearAbort() => Call("Host.ClearAbort", () => node.IsAbortRequested = false);

@@ -205,6 +205,7 @@ internal sealed class SimAdmin(World world)
             return;
         world.Laws.AbortRequested(node);
         node.IsAbortRequested |= plan.WritesRequest;
+        node.Aborts++;
         if (node.Worker.Runs)
             return;
         node.Runtime.NoteStart(isByHand: false);

@@ -122,6 +122,8 @@ internal sealed partial class SimNode
     /// <summary>An administrator typed "pcmk-kpatch abort". This survives a reboot.</summary>
     public bool IsAbortRequested { get; set; }
 
+    public int Aborts { get; set; }
+
     /// <summary>Who types that. Null if the program does not know it.</summary>
     public string? Aborter { get; set; } = "anna";
 

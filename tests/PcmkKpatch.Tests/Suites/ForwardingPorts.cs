@@ -173,6 +173,8 @@ internal class ForwardingHost(IHost inner) : IHost
 
     public virtual string? ReadWhoAborted() => inner.ReadWhoAborted();
 
+    public long ReadLastAbort() => inner.ReadLastAbort();
+
     public virtual void ClearAbort() => inner.ClearAbort();
 
     public virtual string? RunGateCommand(string command, string release, PatchModule? module) =>

@@ -137,11 +137,12 @@ public sealed class ReleaseTests
 
         story.UntilEnded();
 
-        // After the load, nothing needs the token any more: the kernel shows that the patch is in force.
-        Assert.That(story.A.Disk.Last?.Verdict, Is.EqualTo(phase == Phase.Soak ? Verdict.Patched : Verdict.TakenAway));
+        // The release has quarantined the patch, so a node that has it in force is parked.
+        var run = story.A.Disk.Last ?? story.A.Disk.Journal!;
+        Assert.That(run.Verdict, Is.EqualTo(phase == Phase.Soak ? Verdict.Unhealthy : Verdict.TakenAway));
         Assert.That(
             story.World.Laws.Marks.GetValueOrDefault("load"), Is.EqualTo(loads), "nothing is loaded without the token");
-        Assert.That(story.InOurStandby(story.A), Is.False);
+        Assert.That(story.InOurStandby(story.A), Is.EqualTo(phase == Phase.Soak));
     }
 
     [Test]

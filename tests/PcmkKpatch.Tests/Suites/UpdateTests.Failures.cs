@@ -107,7 +107,7 @@ public sealed partial class UpdateTests
         story.Until(() => story.A.Packages.Installed.Contains(s_newApp), "half is installed").A.PowerOff("power cut");
         story.A.Packages.NextOutcome = TransactionOutcome.Killed;
 
-        story.UntilEnded().World.Run(Policy.LongestBoot + TimeSpan.FromMinutes(1));
+        story.UntilEnded().World.Run(Policy.UsualAbsence + TimeSpan.FromMinutes(1));
 
         ExpectOutside(story, "interrupted");
         Assert.That(story.B.Worker.Notices.Concat(story.B.Agent.Notices).Select(one => one.Why),
