@@ -41,4 +41,17 @@ public static partial class Catalogue
         "approve.unfinished",
         "this cluster has not finished a rollout successfully: {reason}",
         "see what is missing: pcmk-kpatch status");
+
+    public static readonly IssueKind ApproveFailed = new(
+        "approve.failed",
+        "{services} has failed on {node}",
+        "find out why: crm_mon -1rf. Only if the change was not the cause: pcs resource cleanup");
+
+    public static readonly IssueKind ApproveDown = new(
+        "approve.down",
+        "{services} does not run, so it was not tested",
+        "start it. If it is to stay stopped, disable it");
+
+    public static readonly IssueKind ApproveEarly = new(
+        "approve.early", "not every service has run with the change for soak yet", "try again after {time}");
 }

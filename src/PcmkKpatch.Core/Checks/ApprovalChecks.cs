@@ -25,6 +25,25 @@ public static class ApprovalChecks
             yield return drift;
     }
 
+    /// <summary>
+    /// A trial only sees the first minutes of a service, and not every service has one. So each must run now, must not
+    /// have failed, and must have had soak since the last run.
+    /// </summary>
+    public static IEnumerable<Issue> CheckServices(
+        ClusterView view, IEnumerable<NodeHistory> histories, Policy policy, DateTimeOffset now)
+    {
+        var members = view.Nodes.Where(node => node.IsMember).Select(node => node.Name).ToList();
+        var load = new ServiceLoad(view, members);
+        var last = histories.SelectMany(history => history.Runs).Where(run => run.IsGood).MaxBy(run => run.Ended);
+        var isTried = last?.Trial?.Load == ServiceLoad.Digest(load.List());
+        if (load.FindFailure(before: []) is var (node, services))
+            yield return Catalogue.ApproveFailed.With(services, node);
+        else if (Availability.Of(view).FindDown(mayStop: []) is { Count: > 0 } down)
+            yield return Catalogue.ApproveDown.With(down);
+        else if (!isTried && last?.Ended + policy.Soak is { } end && now < end)
+            yield return Catalogue.ApproveEarly.With(TimeText.Utc(end));
+    }
+
     /// <summary>Since when all nodes have had their kernel, patch and packages. Null if one has not said so.</summary>
     public static DateTimeOffset? FindSince(ClusterView view)
     {

@@ -16,7 +16,8 @@ public static class ParkedAdvice
     public static string DescribeRefusedRollback(string reason, Issue issue) => $"{reason}{NotRebooted}{issue}";
 
     /// <summary>The reason of a run, with the issue that keeps the services on its node if there is one.</summary>
-    public static string DescribeStay(string reason, string issue) => issue == "" ? reason : reason + Staying + issue;
+    public static string DescribeStay(string reason, string issue) =>
+        issue.Length == 0 ? reason : reason + Staying + issue;
 
     /// <param name="token">The token of the parked node.</param>
     /// <param name="view">The cluster. Null if the advice must not change with it, as in a notice.</param>

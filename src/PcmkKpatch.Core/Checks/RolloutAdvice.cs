@@ -6,7 +6,8 @@ namespace PcmkKpatch.Core.Checks;
 /// <param name="Histories">The last runs of each node.</param>
 public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList<NodeHistory> Histories)
 {
-    private const string Resume = "let the rollout continue: pcmk-kpatch resume";
+    private const string Continue = "pcmk-kpatch resume";
+    private const string Resume = $"let the rollout continue: {Continue}";
     private const string Clear = "pcmk-kpatch quarantine --clear";
 
     private const string ReplacePatch = "If the patch is the cause, replace or remove it on all nodes, or the next "
@@ -17,6 +18,9 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
 
     /// <summary>The patch that a run on this node would choose. Null if that is not known.</summary>
     public PatchModule? Installed { get; init; }
+
+    /// <summary>The requested update, or null.</summary>
+    public UpdateRequest? Update { get; init; }
 
     /// <summary>The run that has halted the rollout. Null if its node has not published it.</summary>
     public RunSummary? HaltingRun => Histories.Where(history => history.Node == Token?.Node)
@@ -43,7 +47,12 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
             return TokenChecks.HowToRehearseAgain;
         if (Quarantines.Any(bad => HaltingRun?.Build is not { } build || build == bad.Build))
             return HowToEndQuarantine();
-        var step = FindFirstStep(EnumText.Parse<Verdict>(HaltingRun?.Verdict ?? ""), Blame.FindFailedNode(Token)!);
+        var (verdict, node) = (EnumText.Parse<Verdict>(HaltingRun?.Verdict ?? ""), Blame.FindFailedNode(Token)!);
+        var isChangeBad = verdict is Verdict.RebootFailed or Verdict.Unhealthy or Verdict.TrialFailed;
+        // With "resume" alone, a node would be drained for the same again.
+        if (isChangeBad && Update is { } update && update.Id == HaltingRun!.Update)
+            return $"withdraw the update, so that no node gets it again: pcmk-kpatch update --cancel && {Continue}";
+        var step = FindFirstStep(verdict, node, hasPatch: HaltingRun?.Patch is not null);
         return step is null ? Resume : $"{step}. Then {Resume}";
     }
 
@@ -67,13 +76,13 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
     }
 
     // What to look at after a run with this verdict. Null if there is nothing to fix.
-    private static string? FindFirstStep(Verdict? verdict, string node) => verdict switch
+    private static string? FindFirstStep(Verdict? verdict, string node, bool hasPatch) => verdict switch
     {
         Verdict.Aborted => null,
         Verdict.LoadRefused => $"on {node}, see why the kernel does not have the patch: journalctl -k -b. "
             + ReplacePatch,
         Verdict.Unhealthy or Verdict.TrialFailed or Verdict.ReversalStalled =>
-            $"on {node}, see what went wrong: journalctl -b -p warning. {ReplacePatch}",
+            $"on {node}, see what went wrong: journalctl -b -p warning{(hasPatch ? $". {ReplacePatch}" : "")}",
         Verdict.Stalled => "see which tasks did not leave the old code: pcmk-kpatch report. Stop them, or wait until "
             + "the node is less busy",
         Verdict.NodeDown or Verdict.RebootFailed => $"on {node}, see how its last boot ended: journalctl -k -b -1",

@@ -118,7 +118,7 @@ public static class MetricsText
         text.Gauge(
             "action_required",
             "Whether you must act; see pcmk-kpatch status on this node.",
-            view.ActionRequired is not null);
+            view.IsActionUnknown ? (bool?)null : view.ActionRequired is not null);
         if (view.ActionRequired is { } why)
             text.Gauge("action_required_info", "Why you must act.", new Sample(1, ("reason", why)));
     }
@@ -309,6 +309,9 @@ public sealed record MetricsView
 
     /// <summary>Why an administrator must act; null if nobody must.</summary>
     public required string? ActionRequired { get; init; }
+
+    /// <summary>The node that is in its run cannot be asked.</summary>
+    public bool IsActionUnknown { get; init; }
 
     public required Fact<ClusterMetricsView> Cluster { get; init; }
 }

@@ -53,7 +53,8 @@ public sealed partial class NodeRun
     // Null if the node stays as it is for now.
     private StepResult? BeginEvacuation(Run run)
     {
-        if (run.Evacuation != Evacuation.Due || (run.WhyServicesStay != "" && run.TimeWaited(Now) < s_evacuationRetry))
+        var hasJustTried = run.WhyServicesStay.Length > 0 && run.TimeWaited(Now) < s_evacuationRetry;
+        if (run.Evacuation != Evacuation.Due || hasJustTried)
             return null;
         var found = Fact.Try(() => (View: ports.Cluster.Read(), HasToken: HasToken(run)));
         if (!found.IsKnown(out var now, out _) || !now.HasToken)

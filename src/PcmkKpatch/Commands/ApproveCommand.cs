@@ -9,7 +9,8 @@ internal static class ApproveCommand
     {
         Description = "Prints the kernel, the live patch and the packages of this cluster, since when it has run them, "
             + "and the patches that it has quarantined. Other clusters follow that file with the parameter approved. "
-            + "If the last rollout has failed, or if the nodes differ, it prints nothing, and exits with 2.",
+            + "If the last rollout or a service has failed, or if the nodes differ, it prints nothing, and exits with "
+            + "2.",
         Example = "pcmk-kpatch approve >approved.txt",
     };
 
@@ -18,8 +19,13 @@ internal static class ApproveCommand
         var view = ports.Cluster.Read(asksDc: false);
         var kernel = ports.Kernel.Read();
         var quarantines = ports.Holds.ReadAll().OfPatches;
+        var histories = ports.Trials.ReadHistories();
+        var policy = ports.Forecast.Config().Policy.OrNull() ?? Parameters.Defaults;
         List<Issue> issues =
-            [.. ApprovalChecks.Check(view, ports.Tokens.Read(), ports.Trials.ReadHistories(), ports.Updates.Read())];
+        [
+            .. ApprovalChecks.Check(view, ports.Tokens.Read(), histories, ports.Updates.Read()),
+            .. ApprovalChecks.CheckServices(view, histories, policy, DateTimeOffset.UtcNow),
+        ];
         var since = ApprovalChecks.FindSince(view);
         if (issues.Count == 0 && (since is null || HasNewPackages(view)))
         {

@@ -50,6 +50,7 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
         var running = FactReader.Try(kernel.Read);
         var here = LocalState.Read();
         var query = FactReader.Try(() => StatusQuery.Of(cluster(), here, wanted.OrNull())).OrNull();
+        var advice = query?.Explain();
         return new MetricsView
         {
             Version = ThisProgram.Version,
@@ -64,18 +65,15 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
             Journal = here.Journal,
             Last = FactReader.Try(JournalFile.OfThisNode.ReadLast),
             Quarantined = FactReader.Try(() => ProbationStore.List().Count),
-            ActionRequired = query is null ? here.Stuck?.What ?? here.ActionRequired : FindRequiredAction(query),
+            ActionRequired = advice is null ? here.Stuck?.What ?? here.ActionRequired : FindRequiredAction(advice),
+            IsActionUnknown = advice?.IsUnknown == true,
             Cluster = query is null
                 ? Fact.Unknown<ClusterMetricsView>("it does not answer")
                 : Fact.Known(ClusterPartOf(query)),
         };
     }
 
-    private static string? FindRequiredAction(StatusQuery query)
-    {
-        var advice = query.Explain();
-        return advice.WhatToDo is null ? null : advice.Summary;
-    }
+    private static string? FindRequiredAction(Advice advice) => advice.WhatToDo is null ? null : advice.Summary;
 
     private static ClusterMetricsView ClusterPartOf(StatusQuery query)
     {

@@ -129,9 +129,9 @@ internal static class SelfCheck
         return preflight.Find(Scope.Patch, Stage.Gate).Where(issue => levels.LevelOf(issue) != GateLevel.Off);
     }
 
-    // With patch=package, the agent installs the patch.
+    // With patch=package, the agent installs the patch. With approved, the file says which one is wanted.
     private static bool IsPatchMissing(NodePorts ports, Policy policy, KernelView? running) =>
-        running is { } kernel && !Parameters.IsPackage(policy.Patch)
+        running is { } kernel && !Parameters.IsPackage(policy.Patch) && policy.Approved is null
         && FactReader.Try(() => ports.ChoosePatch(policy, kernel.Release)).OrNull() is PatchChoice.None;
 
     private static Fact<DnfKernels?> ReadMetadata(string release)

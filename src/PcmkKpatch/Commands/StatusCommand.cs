@@ -31,8 +31,9 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
                 return new WatchCommand(new Watcher(services.Kernel, services.Host, every)).Execute();
             })
         {
-            Description = "Shows whether a rollout is under way, what you should do next, and every node with its "
-                + "kernel and patch. Exit code 2 means that you must act.",
+            Description = "Shows whether all services run, whether a rollout is under way, what you should do next, "
+                + "and every node with its kernel and patch. Exit code 2 means that you must act, and 1 that this is "
+                + "unknown.",
             Example = "pcmk-kpatch status --watch",
         };
         return command.Alone(watch, json);
@@ -49,7 +50,9 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             Terminal.PrintJson(report, CommandJson.Default.StatusReport);
         else
             PrintText(new StatusPage(query, report).View());
-        return report.WhatToDo is null ? Exit.NothingToDo : Exit.ActionRequired;
+        if (report.WhatToDo is not null)
+            return Exit.ActionRequired;
+        return report.IsUnknown ? Exit.NotDone : Exit.NothingToDo;
     }
 
     // The lines have no characters of others that could control the terminal.
@@ -71,6 +74,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             LocalNode = view.LocalNode,
             Dc = view.Dc,
             Quorum = view.QuorumByCib && view.QuorumByMembership,
+            Services = ServicesStatus.Of(query),
             Token = TokenStatus.Of(cluster.Token),
             Holds = [.. cluster.Holds.Select(HoldStatus.Of)],
             Drifts = [.. DriftChecks.Find(view).Select(drift => drift with { Severity = Severity.Warning })],
@@ -82,6 +86,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             Warnings = [.. stored, .. Warnings(query.Wanted, kernel.Release, view)],
             Summary = advice.Summary,
             WhatToDo = advice.WhatToDo,
+            IsUnknown = advice.IsUnknown,
             Hint = advice.Hint,
             Nodes = [.. view.Nodes.Select(node => Node(node, view.LocalNode, kernel))],
             Rehearsal = cluster.Rehearsal is { } request

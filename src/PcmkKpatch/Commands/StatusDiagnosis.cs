@@ -5,12 +5,15 @@ internal sealed record Advice(string Summary, string? WhatToDo)
 {
     /// <summary>What you can do next, if you need not do anything.</summary>
     public string? Hint { get; init; }
+
+    /// <summary>The node that is in its run cannot be asked, so it is unknown whether you must act.</summary>
+    public bool IsUnknown { get; init; }
 }
 
 /// <summary>
 /// Finds what to tell the user first. If several things are wrong, the first one in this order counts.
 /// </summary>
-internal sealed class StatusDiagnosis(StatusQuery query)
+internal sealed partial class StatusDiagnosis(StatusQuery query)
 {
     private const string StartWorker = "start the worker: systemctl start pcmk-kpatch-run";
 
@@ -31,7 +34,8 @@ internal sealed class StatusDiagnosis(StatusQuery query)
     public Advice Explain() =>
         AboutOutage() ?? AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
             ?? query.FindStoredProblems().FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
-            ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutBlockedNode() ?? AboutPostponedRun() ?? Idle();
+            ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutFailedService() ?? AboutBlockedNode()
+            ?? AboutPostponedRun() ?? Idle();
 
     // A parked node has a text of its own, which also says why it is parked.
     private Advice? AboutOutage()
@@ -62,6 +66,11 @@ internal sealed class StatusDiagnosis(StatusQuery query)
             ? $"end the maintenance mode: pcs node unmaintenance {string.Join(' ', nodes)}"
             : $"let the cluster manage it again: pcs resource manage {string.Join(' ', resources)}";
     }
+
+    // A change may kill a service long after its trial.
+    private Advice? AboutFailedService() => ServicesStatus.Of(query).Failed is [var service, ..]
+        ? new($"no node is being patched, but {service} has failed", "see why: crm_mon -1rf")
+        : null;
 
     private Advice? AboutRefusedUpdate() => query.Cluster.Update is { IsRefused: true } update
         && Catalogue.UpdateRefused.With(update.RefusedBy, update.Reason) is var issue
@@ -167,13 +176,20 @@ internal sealed class StatusDiagnosis(StatusQuery query)
     // The other nodes may be fine. This one only sees that it has lost them.
     private Advice? AboutIsolation()
     {
-        if (View.QuorumByMembership)
-            return null;
-        var lost = View.Nodes.Where(node => node.IsLost).Select(node => node.Name).ToList();
-        var others = lost.Count > 0 ? $", and cannot see {string.Join(", ", lost)}" : "";
-        return new(
-            $"{View.LocalNode} has no quorum{others}",
-            "run on a node that has quorum: pcmk-kpatch status. If no node has it, bring the missing nodes back");
+        using var forecast = new PacemakerForecast();
+        var issue = ClusterChecks.CheckIsolation(View, forecast);
+        var hasRebooted = Journal.Run is { Phase: Phase.Rejoin } && query.Here.WorkerAlive;
+        // Its worker tells you if that takes too long.
+        if (hasRebooted && RequiredAction is null && (issue is not null || View.Local is not { HasJoined: true }))
+        {
+            return new($"{View.LocalNode} is back from its reboot, and is joining the cluster", null)
+            {
+                IsUnknown = true,
+                Hint = "unknown until it has joined. Ask again in a minute",
+            };
+        }
+
+        return issue is null ? null : new(issue.Why, issue.Remedy);
     }
 
     private Advice? AboutForgottenStandby()
@@ -197,141 +213,6 @@ internal sealed class StatusDiagnosis(StatusQuery query)
             ? new($"{name} is still in its run, although the token was taken away", null)
             : new($"{name} was left in standby without a run", $"end the standby: pcs node unstandby {name}");
     }
-
-    private Advice? AboutToken()
-    {
-        switch (Token?.State)
-        {
-            case null:
-                return AboutMissingToken();
-            case TokenState.Free:
-                return null;
-            case TokenState.Unreadable:
-                return new(
-                    $"another node wrote a token that this version cannot read: {Token.Text}",
-                    "another node runs a newer pcmk-kpatch: upgrade this node");
-            case TokenState.Halted:
-                return AboutHalt(Token);
-        }
-
-        var holder = View.Node(Token.Node);
-        if (holder is not { Online: true, Pending: false })
-            return AboutReboot(Token, holder) ?? AboutAbsentHolder(Token, Token.Node, holder);
-        if (Token.Node == View.LocalNode && !query.Here.WorkerAlive)
-            return AboutRequiredAction() ?? AboutMissingWorker(Token.Node);
-        return Token.State == TokenState.Parked ? AboutParkedNode(Token, holder) : AboutRun(Token, holder);
-    }
-
-    // A node that is on hold does not say that it also waits for your permission.
-    private Advice? AboutMissingToken() =>
-        View.Nodes.Any(node => NodeState.Parse(node.State).IsWaitingForPermission)
-            ? new($"no rollout is allowed{DescribeDue()}", query.Steps.HowToAllow())
-            : null;
-
-    private Advice AboutHalt(Token token)
-    {
-        var whatToDo = query.Steps.HowToContinue();
-        var isHolderDown = View.Node(token.Node) is { Online: false };
-        var failed = View.Node(Blame.FindFailedNode(token)!);
-        var first = failed is { Online: false } ? $"{HowToStart(failed.Name)}. Then " : "";
-        return !isHolderDown || !token.WasTakenFromNode
-            ? new($"halted by {token.Node}: {token.Reason}", first + whatToDo)
-            : new(
-                $"halted, and {token.Node} is down: {token.Reason}",
-                $"{HowToBringBack(token.Node)}. Then {whatToDo}");
-    }
-
-    private static string HowToStart(string node) =>
-        $"switch {node} on. If it runs, start its cluster: pcs cluster start {node}";
-
-    private static string HowToBringBack(string node) =>
-        $"{HowToStart(node)}. Only if it will never come back: pcs cluster node remove {node} --skip-offline --force";
-
-    private Advice AboutMissingWorker(string node) => Journal == new JournalEntry(null)
-        ? new($"{node} has the token but no run", "release the token: pcmk-kpatch abort")
-        : new($"{node} has an unfinished run but no worker", StartWorker);
-
-    // The worker also notices if a service that is down needs the parked node. What it publishes only decides which of
-    // two texts is shown; see WhyOf.
-    private Advice AboutParkedNode(Token token, NodeView holder)
-    {
-        var node = token.Node;
-        var outage = query.Outage.OrNull() is { IsNodeNeeded: true } needed ? needed : null;
-        var state = NodeState.Parse((node == View.LocalNode ? query.Here.ActionRequired : null) ?? holder.State);
-        if (outage is null && !state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
-        {
-            var whatToDo = ParkedAdvice.Find(token, View, isUpdateRequested: query.Cluster.Update is not null);
-            return new($"{node} is parked: {token.Reason}", whatToDo);
-        }
-
-        var services = outage is null ? "" : $": {string.Join(", ", outage.Services)}";
-        return new(
-            $"{node} is parked: {NodeState.Outage}{services}. It is parked because: {token.Reason}",
-            $"only {node} can run them. To start them on its kernel as it is, run on {node}: pcmk-kpatch abort");
-    }
-
-    private Advice AboutRun(Token token, NodeView holder)
-    {
-        var isHere = token.Node == View.LocalNode;
-        if (isHere && AboutRequiredAction() is { } advice)
-            return advice;
-        var state = NodeState.Parse(holder.State);
-        if (state.IsRunBlocked)
-            return new($"{token.Node}: {WhyOf(state)}", AskOn(token.Node));
-        if (query.Outage.Unknown is { } unknown)
-            return new($"a service is down, and it may need {token.Node}: {unknown}", "see what is down: pcs status");
-        var doing = token.IsRehearsal ? "is in a rehearsal" : "is being patched";
-        if (query.TokenIsOld)
-        {
-            return new(
-                $"{token.Node} {doing} (since {token.Since}), which is longer than a run takes",
-                isHere
-                    ? "see below what it waits for. To return it to service: pcmk-kpatch abort"
-                    : AskOn(token.Node));
-        }
-
-        var summary = state.RunPhase switch
-        {
-            Phase.Pause => $"{token.Node} is patched and in its pause; it has had the token since {token.Since}",
-            Phase.Rollback => $"{token.Node} is unhealthy, and is rebooted to undo its run",
-            Phase.Trial when state.Text.Length > 0 => $"{token.Node} is not patched yet: {WhyOf(state)}",
-            _ => $"{token.Node} {doing} (since {token.Since})",
-        };
-        return new(summary, null);
-    }
-
-    private Advice? AboutReboot(Token token, NodeView? holder)
-    {
-        if (!token.IsReboot || holder is null or { Unclean: true })
-            return null;
-        var doing = token.Use == TokenUse.Update ? "installing updates and rebooting" : "rebooting as part of its run";
-        if (!query.TokenIsOld)
-            return new($"{token.Node} is {doing} (since {token.Since})", null);
-        var overdue = TokenChecks.DescribeOverdue(token);
-        return new(overdue.Why, overdue.Remedy);
-    }
-
-    private static Advice AboutJoiningNode(string name) => new(
-        $"{name} is joining the cluster; it finishes its own run", Catalogue.ClusterPending.With(name).Remedy);
-
-    private static Advice AboutAbsentHolder(Token token, string name, NodeView? holder) => holder switch
-    {
-        null => new(
-            $"{name} has the token but is no longer a node of this cluster",
-            $"make sure that it is powered off; then type: pcmk-kpatch release --confirm {name}"),
-        { Pending: true } => AboutJoiningNode(name),
-        { Unclean: true } => new(
-            $"{name} was lost during patching and is not fenced yet",
-            $"see why: stonith_admin --history {name}. If it is certainly powered off: pcs stonith confirm {name}"),
-        _ when token.State == TokenState.Parked => new(
-            $"{name} is down. It was parked: {token.Reason}",
-            $"if you have rebooted it, wait until it is back. Otherwise {HowToStart(name)}. If {name} will never come "
-                + "back: pcmk-kpatch release"),
-        // It crashed, or you rebooted it, or you stopped the cluster there.
-        _ => new(
-            $"{name} is down during its run",
-            $"{HowToStart(name)}. It then finishes its own run. If {name} will never come back: pcmk-kpatch release"),
-    };
 
     private Advice? AboutThisNode()
     {

@@ -25,13 +25,15 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
 
     private IEnumerable<LiveLine> Head()
     {
+        var services = report.Services;
+        yield return new("Services", services.Summary, services.AllRun == false ? Tone.Bad : Tone.Plain);
         yield return new("Rollout", report.Summary, ToneOfVerdict());
         var hasRebootStep = DescribeReboots(report.Reboots.Where(reboot => reboot.NextStep is not null)).Any();
         var otherwise = hasRebootStep ? "nothing urgent, but see Reboot below" : "nothing";
         yield return new("To do", report.WhatToDo ?? report.Hint ?? otherwise) { HasCommands = true };
         var (cluster, policy) = (query.Cluster, query.Policy);
         // If you must act, nobody knows when it ends.
-        if (report.WhatToDo is not null)
+        if (report.WhatToDo is not null || report.IsUnknown)
             yield break;
         if (CompletionEstimate.Of(cluster.View, Token, cluster.Histories, policy, query.Now) is { Nodes: > 0 } estimate)
         {

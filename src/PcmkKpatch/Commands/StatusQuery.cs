@@ -44,6 +44,7 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     {
         Quarantines = Cluster.Quarantines,
         Installed = InstalledPatch,
+        Update = Cluster.Update,
     };
 
     /// <inheritdoc cref="RolloutAdvice.Installed"/>

@@ -12,6 +12,8 @@ internal sealed record StatusReport
     /// <summary>Both the CIB and the membership say that there is quorum.</summary>
     public required bool Quorum { get; init; }
 
+    public required ServicesStatus Services { get; init; }
+
     public required TokenStatus Token { get; init; }
 
     /// <summary>The holds in force.</summary>
@@ -41,6 +43,9 @@ internal sealed record StatusReport
 
     /// <summary>What you must do, or null.</summary>
     public required string? WhatToDo { get; init; }
+
+    /// <inheritdoc cref="Advice.IsUnknown"/>
+    public bool IsUnknown { get; init; }
 
     /// <inheritdoc cref="Advice.Hint"/>
     [JsonIgnore]

@@ -42,6 +42,20 @@ public sealed class AdviceTests
     }
 
     [Test]
+    public void after_a_kernel_has_not_started_the_update_is_withdrawn_first()
+    {
+        var failed = Views.Run with
+        {
+            Verdict = Verdict.RebootFailed,
+            NewKernel = new("1", "2") { Update = new("u1", 1, HasPacemaker: false) },
+        };
+        var request = new UpdateRequest { Id = "u1", Kernel = "2", Nodes = ["a"], By = "anna", Since = s_now };
+        var advice = new RolloutAdvice(Views.Cluster, s_halted, [new("a", [RunSummary.Of(failed)])]);
+
+        Assert.That((advice with { Update = request }).HowToContinue(), Does.EndWith($"update --cancel && {Resume}"));
+    }
+
+    [Test]
     public void after_a_failed_rehearsal_a_hold_comes_first() => Assert.That(
         new RolloutAdvice(Views.Cluster, Token.Halted("a", "r", "b", s_now, "x", TokenUse.Rehearsal), [])
             .HowToContinue(),

@@ -1,4 +1,5 @@
 using NUnit.Framework;
+using PcmkKpatch.Tests.Checks;
 using PcmkKpatch.Tests.Simulation;
 
 namespace PcmkKpatch.Tests.Suites;
@@ -153,6 +154,27 @@ public sealed class BadChangeTests
 
         Assert.That((story.B.Disk.Last!.Verdict, bad.IsOn(story.B)), Is.EqualTo((Verdict.TrialFailed, false)));
         Assert.That(story.B.Disk.Last.Reason, Does.Contain("app").And.Not.Contain("vip"));
+    }
+
+    [TestCase("nothing", null)]
+    [TestCase("dies", "approve.failed")]
+    [TestCase("stops", "approve.down")]
+    [TestCase("undrained", "approve.early")]
+    public void only_what_has_passed_with_every_service_is_approved(string then, string? refusal)
+    {
+        var policy = s_policy with { Drain = then == "undrained" ? DrainMode.None : DrainMode.Standby };
+        var (story, _) = Begin(nodes: 2, Change.Patch, "nothing", Harm.Crash, seconds: 0, policy);
+        var world = story.World;
+        story.Until(() => Simulation.Laws.Ending.AllPatched(world), "all have it", s_long);
+        if (then == "dies")
+            world.Cluster.Resources.Kill(story.A, "app");
+        if (then == "stops")
+            world.Admin.Configure("bans app", c => c with { Bans = [("app", "nodea"), ("app", "nodeb")] });
+        world.Run(TimeSpan.FromSeconds(15));
+
+        var ports = story.A.Worker.Ports;
+        var now = story.A.Worker.Now.Wall;
+        ApprovalChecks.CheckServices(ports.Cluster.Read(), ports.Trials.ReadHistories(), s_policy, now).Expect(refusal);
     }
 
     [Test]

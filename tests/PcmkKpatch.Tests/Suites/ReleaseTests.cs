@@ -137,12 +137,12 @@ public sealed class ReleaseTests
 
         story.UntilEnded();
 
-        // The release has quarantined the patch, so a node that has it in force is parked.
+        // The release has quarantined the patch, so a node that has it in force has failed.
         var run = story.A.Disk.Last ?? story.A.Disk.Journal!;
         Assert.That(run.Verdict, Is.EqualTo(phase == Phase.Soak ? Verdict.Unhealthy : Verdict.TakenAway));
         Assert.That(
             story.World.Laws.Marks.GetValueOrDefault("load"), Is.EqualTo(loads), "nothing is loaded without the token");
-        Assert.That(story.InOurStandby(story.A), Is.EqualTo(phase == Phase.Soak));
+        Assert.That(story.InOurStandby(story.A), Is.False);
     }
 
     [Test]
