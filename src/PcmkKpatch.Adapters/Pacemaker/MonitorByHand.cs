@@ -27,7 +27,7 @@ internal static class MonitorByHand
         string[] arguments =
         [
             "--quiet", "--collect", "--wait", $"--property=RuntimeMaxSec={Math.Ceiling(limit.TotalSeconds)}",
-            "--description=A monitor at the end of a soak of pcmk-kpatch",
+            $"--property=SuccessExitStatus={RunningPromoted}", "--description=A monitor at the end of a soak",
             Tool.Find("crm_resource") ?? "crm_resource", "--force-check", $"--resource={resource.Id}",
         ];
         return Tool.TryRun("systemd-run", arguments, limit).ExitCode switch

@@ -79,8 +79,8 @@ public static partial class Catalogue
     public static readonly IssueKind ClusterIsolated = new(
         "cluster.isolated",
         "{node} has no quorum, so it cannot run any service. It cannot see {others}",
-        "bring {others} back. Only if you are certain that no other node is powered on, run on "
-            + "{node}: pcs quorum {command}");
+        "ask a node that has quorum, or bring {others} back. Only if you are certain that those are powered off, run "
+            + "on {node}: pcs quorum {command}");
 
     public static readonly IssueKind ClusterMaintenance = new(
         "cluster.maintenance", "the cluster is in maintenance mode", "pcs property set maintenance-mode=false");

@@ -53,6 +53,11 @@ public sealed partial class NodeRun
     // Null if the node stays as it is for now.
     private StepResult? BeginEvacuation(Run run)
     {
+        if (run.Steering != Steering.None)
+            return EndSteering(run);
+        // The last try has failed, and a service may need this node.
+        if (run is { Evacuation: Evacuation.Due, WhyServicesStay.Length: > 0 } && ports.Cluster.ReadStandby().IsOurs)
+            ports.Cluster.ClearStandby();
         var hasJustTried = run.WhyServicesStay.Length > 0 && run.TimeWaited(Now) < s_evacuationRetry;
         if (run.Evacuation != Evacuation.Due || hasJustTried)
             return null;
@@ -64,14 +69,22 @@ public sealed partial class NodeRun
             return StepResult.Wait(run, s_poll, $"parked: {run.Reason}");
         var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = now.View };
         if (checks.FindWhyNoEvacuation() is { } issue)
-            return StepResult.AtOnce(run with { WhyServicesStay = issue.ToString(), WaitingSince = Now.Uptime });
+            return PostponeEvacuation(run, issue.ToString());
         run = WithBaselines(run with { Evacuation = Evacuation.Begun }, now.View);
         return GoTo(run with { WhyServicesStay = "", Steering = Steering.Due }, Phase.Standby);
     }
 
-    // The node is needed, or you want it back. The run keeps the verdict with which it had failed.
-    private StepResult EndEvacuation(Run run, string reason) =>
-        ReturnToService(run with { Reason = $"{run.Reason}; then {reason}" });
+    // Unless you have ended the standby, the node is parked with its services again. It keeps its verdict.
+    private StepResult EndEvacuation(Run run, Verdict verdict, string reason)
+    {
+        if (verdict == Verdict.TakenAway && HasToken(run))
+            return ReturnToService(run with { Reason = $"{run.Reason}; then {reason}" });
+        var parked = GoTo(run with { Evacuation = Evacuation.Due, IsStandbyPending = false }, Phase.Parked);
+        return PostponeEvacuation(parked.Run!, reason);
+    }
+
+    private StepResult PostponeEvacuation(Run run, string why) =>
+        StepResult.AtOnce(run with { WhyServicesStay = why, WaitingSince = Now.Uptime });
 
     // Pacemaker does not know which nodes have the bad change, and may choose one of them for a service. So those are
     // closed to it, until the cluster has started it elsewhere. If that fails, the service is no worse off.

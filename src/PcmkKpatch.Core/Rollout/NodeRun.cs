@@ -82,7 +82,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private StepResult Fail(Run run, Verdict verdict, string reason)
     {
         if (run is { Evacuation: Evacuation.Begun, Phase: Phase.Standby or Phase.Drain })
-            return EndEvacuation(run, reason);
+            return EndEvacuation(run, verdict, reason);
         run = run with { Verdict = verdict, Reason = reason };
         return run.Phase switch
         {

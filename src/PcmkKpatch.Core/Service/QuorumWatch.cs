@@ -14,6 +14,15 @@ internal sealed class QuorumWatch(NodePorts ports, IWorkerProcess process)
     private TimeSpan? _lostAt;
     private Issue? _issue;
 
+    /// <summary>The step waits for you if that is so. No node could read another state, so that one stays.</summary>
+    public StepResult AddTo(StepResult step) => FindProblem(step.Run) is { } problem && step.After > TimeSpan.Zero
+        ? StepResult.WaitForYou(step.Run!, TimeSpan.FromSeconds(1), problem) with
+        {
+            PreviousRun = step.PreviousRun,
+            State = step.State,
+        }
+        : step;
+
     /// <summary>Why you must act, and what to do. Null if the node has quorum, or has only just lost it.</summary>
     public string? FindProblem(Run? run)
     {
@@ -27,7 +36,7 @@ internal sealed class QuorumWatch(NodePorts ports, IWorkerProcess process)
         }
 
         _askedAt ??= now;
-        if (now - _askedAt >= s_poll)
+        if (_lostAt is not null || now - _askedAt >= s_poll)
         {
             _issue = Fact.Try(() => ClusterChecks.CheckIsolation(ports.Cluster.Read(asksDc: false), ports.Forecast))
                 .OrNull();

@@ -107,8 +107,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         var isByHand = ports.Host.IsDebugStart;
         var step = _process.Tick();
         _failures = 0;
-        if (_quorum.FindProblem(step.Run) is { } problem && step.After > TimeSpan.Zero)
-            step = StepResult.WaitForYou(step.Run!, step.After.Value, problem) with { PreviousRun = step.PreviousRun };
+        step = _quorum.AddTo(step);
         // You typed debug-start during this step. It would fail with a reason that may not apply to it.
         if (step is { ActionRequired: true, Run.Phase: Phase.Acquire } && _process.LastStart != _lastStart)
             return TimeSpan.Zero;

@@ -23,6 +23,7 @@ internal sealed class BadChange(World world, Func<SimNode, bool> isOn, string se
 {
     private static readonly TimeSpan s_step = TimeSpan.FromMilliseconds(200);
     private readonly Dictionary<SimNode, TimeSpan> _since = [];
+    private bool _isOver;
 
     /// <summary>The nodes on which it has done harm, once for each time.</summary>
     public List<SimNode> Harmed { get; } = [];
@@ -31,10 +32,15 @@ internal sealed class BadChange(World world, Func<SimNode, bool> isOn, string se
 
     public BadChange Begin()
     {
+        if (_isOver)
+            return this;
         world.Nodes.ForEach(Step);
         world.After(s_step, () => Begin());
         return this;
     }
+
+    /// <summary>The administrator has changed the service, so that it works with the change.</summary>
+    public void End() => _isOver = true;
 
     private void Step(SimNode node)
     {

@@ -112,9 +112,10 @@ public sealed class BadChangeTests
             story.A.Running["vip"] = "Started";
         }));
 
-        story.Until(() => story.A.Disk.Last?.Verdict == Verdict.Unhealthy, "it has returned", s_long);
+        story.Until(() => story.Token.Reason.Contains("vip did not start"), "it says why", s_long);
+        story.World.Run(TimeSpan.FromSeconds(5));
 
-        Assert.That((story.A.Carries("vip"), story.Token.State), Is.EqualTo((true, TokenState.Halted)));
+        Assert.That((story.A.Carries("vip"), story.Token.State), Is.EqualTo((true, TokenState.Parked)));
     }
 
     [TestCase(Change.Patch)]

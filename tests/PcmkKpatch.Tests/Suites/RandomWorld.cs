@@ -13,9 +13,11 @@ internal static class RandomWorld
     {
         var random = new Random(seed);
         var world = Draw(seed, random, traceKept);
+        var bad = DrawBadPatch(world, new Random(seed * 31));
         // No law may be violated while faults happen.
         world.Run(random.Seconds(5, HasDefaults(seed) ? 1200 : 120));
         // Afterwards, every run must end.
+        bad?.End();
         Chaos.Stop(world);
         Ending.Require(world);
         world.Nodes.ForEach(world.Admin.StandbyOff);
@@ -67,6 +69,11 @@ internal static class RandomWorld
             DrawUpdate(world, more);
         return world;
     }
+
+    // It only harms one service. A crash is left out, because without a probation it would never end.
+    private static BadChange? DrawBadPatch(World world, Random random) => random.Next(4) != 0 ? null : new BadChange(
+        world, node => node.Kernel.HasInForce(SimDisk.Patch(1).Name), ((string[])["db", "vip", "app"])[random.Next(3)],
+        random.Next(2) == 0 ? Harm.Die : Harm.Warn, random.Seconds(0, 2 * world.Policy.Soak.TotalSeconds)).Begin();
 
     // An administrator requests an update, and may withdraw it.
     private static void DrawUpdate(World world, Random random)

@@ -102,6 +102,8 @@ internal static class Ending
             var isReported = WaitsForItsAgent(world, token) || (node.IsStandbyRestored && IsWithoutAgent(node));
             if (partition.Cib.StandbyOf(node.Name).IsOurs && !parked && !isReported)
                 return $"{node} is left in our standby; the token says '{token}'";
+            if (parked && token.IsHeldOn(node.Name) && CouldLoseAllServices(world, node, partition))
+                return $"{node} has failed, and keeps its services: {node.Worker.LastMessage}";
             if (node.KeptAway.Count > 0)
                 return $"{string.Join(", ", node.KeptAway)} is still kept away from {node}";
             if (node.Disk.Probation is not null && !parked && !AwaitsTrial(world, node))
@@ -125,6 +127,16 @@ internal static class Ending
                 $"the token is '{token}', but that node is not parked",
             _ => null,
         };
+    }
+
+    // Law 10. With a shared file system, a drain has risks of its own.
+    private static bool CouldLoseAllServices(World world, SimNode node, Partition partition)
+    {
+        var here = world.Cluster.Resources.FindWanted(partition).Where(one => node.Carries(one.Id)).ToList();
+        return here.Count > 0 && !world.Options.Shared && !partition.Cib.StandbyOf(node.Name).IsPrevented
+            && node.Disk.Journal!.Verdict != Verdict.JournalLost
+            && here.TrueForAll(one => partition.Members.Exists(
+                other => other != node && SimResources.MayStart(partition, other, one)));
     }
 
     // Law 12: the probation continues while another node is still to get the patch. Only the agent starts the worker
@@ -169,11 +181,20 @@ internal static class Ending
         node is { Wanted: not null, PatchOnDisk: { } module }
         && node.PatchIsDue()
         && !IsApprovedUpdateRefused(world, node)
+        && !IsRefuge(world, node)
         && !world.Nodes.Exists(n => n.Disk.Quarantined.Contains(module.BuildId))
         && !IsQuarantinedByOthers(world, node, module)
         && !node.Kernel.HasLeftOver(module.Name)
         && !node.Kernel.InTransition
         && world.Nodes.Exists(n => n != node && n.Partition is { } partition && !partition.Cib.InStandby(n.Name));
+
+    // Law 12: without a drain, an idle node comes last.
+    private static bool IsRefuge(World world, SimNode node)
+    {
+        static bool IsBusy(SimNode one) => one.Carries("db") || one.Carries("vip") || one.Carries("app");
+        return node.Wanted?.Drain == DrainMode.None && !IsBusy(node)
+            && world.Nodes.Exists(other => IsBusy(other) && other.PatchIsDue());
+    }
 
     // No node is drained then, and the node that has refused has told you.
     private static bool IsApprovedUpdateRefused(World world, SimNode node) =>

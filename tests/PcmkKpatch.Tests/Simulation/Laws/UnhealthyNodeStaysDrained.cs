@@ -28,7 +28,7 @@ internal sealed class UnhealthyNodeStaysDrained(World world) : Law(world)
 
     public override void AbortRequested(SimNode node)
     {
-        if (node.Disk.Journal?.Phase is Phase.Parked or Phase.Rollback)
+        if (node.Disk.Journal is { Phase: Phase.Parked or Phase.Rollback } or { Evacuation: Evacuation.Begun })
             _abortedKnowing.Add(node);
         else if (node.Worker.InTick)
             _abortedInTick.Add(node);
