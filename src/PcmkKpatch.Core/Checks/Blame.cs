@@ -17,9 +17,12 @@ public static class Blame
     {
         not { State: TokenState.Halted } => null,
         // The run that waited for the trial has halted the rollout, but its own node is unchanged.
-        _ when token.Reason.Contains(InTrial, StringComparison.Ordinal) => token.Reason.Split(' ')[0],
-        _ => token.Node,
+        _ => FindInReason(token.Reason) ?? token.Node,
     };
+
+    /// <summary>The node that has failed in a trial. Null if the reason is another one.</summary>
+    public static string? FindInReason(string reason) =>
+        reason.Contains(InTrial, StringComparison.Ordinal) ? reason.Split(' ')[0] : null;
 
     /// <summary>The run of another node has halted the rollout, because this one has failed in its trial.</summary>
     public static bool HasFailedInTrial(Token? token, string node) =>

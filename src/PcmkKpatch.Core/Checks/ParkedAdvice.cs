@@ -27,8 +27,9 @@ public static class ParkedAdvice
         var (node, reason) = (token.Node, token.Reason);
         if (reason.StartsWith(AfterUpdate, StringComparison.Ordinal))
             return $"fix that cause, and repeat the update. On {node}: pcmk-kpatch update --repair";
-        if (token.Use == TokenUse.Update)
-            return FindAfterBadUpdate(node, isUpdateRequested);
+        var isUpdated = token.Use == TokenUse.Update;
+        if (isUpdated && isUpdateRequested)
+            return $"leave {node} parked, and withdraw the update for the other nodes: pcmk-kpatch update --cancel";
         if (FindObstacle(node, reason, view) is { } obstacle)
             return $"do not reboot {node} yet, because that is not safe. {obstacle}";
         if (StartsSameKernel(reason))
@@ -38,14 +39,9 @@ public static class ParkedAdvice
         }
 
         var when = view is null ? "when all other nodes are online, " : "";
-        return $"{when}reboot {node}. It then returns to service by itself: {HowToReboot(node, view)}";
+        var first = isUpdated ? "if one of its new packages is the cause, first downgrade or replace that. Then " : "";
+        return $"{when}{first}reboot {node}. It then returns to service by itself: {HowToReboot(node, view)}";
     }
-
-    // A reboot would return the node to service with the same packages.
-    private static string FindAfterBadUpdate(string node, bool isRequested) => isRequested
-        ? $"leave {node} parked, and withdraw the update, so that no other node gets it: pcmk-kpatch update --cancel"
-        : $"{node} keeps its new packages. Downgrade or replace the bad one there. Only after that, return the node "
-            + $"to service. On {node}: pcmk-kpatch abort";
 
     // On another node, the plain command would reboot the one that has the services.
     private static string HowToReboot(string node, ClusterView? view) =>

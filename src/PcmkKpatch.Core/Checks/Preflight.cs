@@ -70,7 +70,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
 
         // Your own programs come last, because they may take long.
         new(Scope.Run, Stage.Risk, on => on.CheckHealthProgram()),
-        new(Scope.ThisNode, Stage.Risk, on => on.CheckGateCommand()),
+        new(Scope.ThisNode, Stage.Risk | Stage.Evacuation, on => on.CheckGateCommand()),
     ];
 
     /// <summary>The cluster. It is read if a check needs it.</summary>

@@ -46,7 +46,7 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
         if (Token!.IsFailedRehearsal)
             return TokenChecks.HowToRehearseAgain;
         if (Quarantines.Any(bad => HaltingRun?.Build is not { } build || build == bad.Build))
-            return HowToEndQuarantine();
+            return $"no node loads the quarantined patch again, so {Resume}";
         var (verdict, node) = (EnumText.Parse<Verdict>(HaltingRun?.Verdict ?? ""), Blame.FindFailedNode(Token)!);
         var isChangeBad = verdict is Verdict.RebootFailed or Verdict.Unhealthy or Verdict.TrialFailed;
         // With "resume" alone, a node would be drained for the same again.
@@ -59,20 +59,13 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
     /// <summary>If a patch is quarantined.</summary>
     public string HowToEndQuarantine()
     {
-        var isHalted = Token is { State: TokenState.Halted };
-        var resume = isHalted ? $". Then {Resume}" : "";
         var lacking = Members.Count(node => !Quarantines.All(bad => HasSuccessor(node, bad)));
         if (lacking == 0)
-            return $"all nodes have a newer patch, so end the quarantine: {Clear}{resume}";
+            return $"all nodes have a newer patch, so end the quarantine: {Clear}";
         if (lacking < Members.Count() || (Installed is { } patch && Quarantines.All(bad => IsNewer(patch, bad))))
-        {
-            return $"a newer patch is installed{(isHalted ? $", so {Resume}" : "")}. When all nodes have it in force, "
-                + $"end the quarantine: {Clear}";
-        }
-
-        return $"on {Quarantines[0].Node}, see how its last boot ended: journalctl -k -b -1. If the patch was the "
-            + $"cause, install a newer one on all nodes{resume}. If it was not, allow it again: {Clear}"
-            + (isHalted ? " && pcmk-kpatch resume" : "");
+            return $"a newer patch is installed. When all nodes have it in force, end the quarantine: {Clear}";
+        return "install a newer patch on all nodes. To see whether this one was the cause, and what to do if not: "
+            + "pcmk-kpatch quarantine";
     }
 
     // What to look at after a run with this verdict. Null if there is nothing to fix.

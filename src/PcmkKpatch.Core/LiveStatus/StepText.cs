@@ -16,7 +16,7 @@ public static class StepText
         "apt", "cat", "cibadmin", "corosync-qdevice-tool", "corosync-quorumtool", "crm", "crm_attribute", "crm_mon",
         "crm_node", "crm_resource", "crm_simulate", "df", "diff", "dlm_tool", "dnf", "du", "grub-set-default", "grubby",
         "journalctl", "kernel-install", "kill", "kpatch", "kpatch-build", "man", "pcmk-kpatch", "pcs", "rm", "rpm",
-        "stonith_admin", "systemctl", "systemd-inhibit",
+        "ssh", "stonith_admin", "systemctl", "systemd-inhibit",
     ];
 
     /// <summary>The lines. Only a word that is longer than the width makes one wider.</summary>

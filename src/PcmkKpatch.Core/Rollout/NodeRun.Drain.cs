@@ -217,10 +217,10 @@ public sealed partial class NodeRun
         var hadResources = run.ResourceBaseline.Values.Any(before => before.Nodes?.Contains(run.Node) == true);
         if (local.Standby && (!run.FoundInStandby || hadResources))
             return null;
-        // What is missing on the failed node will not return. And that node needs the token for its services to leave.
-        if (run.Verdict == Verdict.TrialFailed && !view.Nodes.Any(node => node.IsLost))
-            return null;
-        var missing = Baseline.Missing(run.ResourceBaseline, view);
+        // A node that has failed in the trial is about to be drained, so its own instances need not return.
+        var failed = run.Verdict == Verdict.TrialFailed ? Blame.FindInReason(run.Reason) : null;
+        var nodes = view.Nodes.Select(node => node.Name == failed ? node with { Standby = true } : node);
+        var missing = Baseline.Missing(run.ResourceBaseline, view with { Nodes = [.. nodes] });
         return missing.Count > 0 ? string.Join("; ", missing) : null;
     }
 

@@ -44,7 +44,7 @@ public sealed partial class NodeRun
     {
         if (run.Patch is { } patch && ports.Kernel.Read().HasInForce(patch))
             Probation.Start(run);
-        if (run.NewKernel is { Update: null, DefaultKernel: DefaultKernel.New } planned
+        if (run.NewKernel is { DefaultKernel: DefaultKernel.New } planned && planned.To != planned.From
             && ports.BootLoader.SetDefault(planned.From) is null)
             run = run with { NewKernel = planned with { DefaultKernel = DefaultKernel.Old } };
         return KeepOutOfService(run with { Evacuation = Evacuation.Due, IsStandbyPending = false }, Phase.Parked);
@@ -67,7 +67,7 @@ public sealed partial class NodeRun
         var isEarly = Elapsed(run) < s_idleTimeout;
         if (isEarly && (!now.View.IsDcIdle || FleetChecks.CheckOthersAreInService(now.View).Any()))
             return StepResult.Wait(run, s_poll, $"parked: {run.Reason}");
-        var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = now.View };
+        var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = now.View, Patch = run.Patch };
         if (checks.FindWhyNoEvacuation() is { } issue)
             return PostponeEvacuation(run, issue.ToString());
         run = WithBaselines(run with { Evacuation = Evacuation.Begun }, now.View);
@@ -101,7 +101,7 @@ public sealed partial class NodeRun
 
     // Null if the services have not arrived yet, or are not steered. Nothing starts before a lost node is fenced.
     private StepResult? EndSteeringIfIdle(Run run, ClusterView view) =>
-        run.Steering == Steering.On && view.IsDcIdle && !view.Nodes.Any(node => node.Unclean) ? EndSteering(run) : null;
+        run.Steering == Steering.On && view.IsDcIdle && !view.Nodes.Any(one => one.Unclean) ? EndSteering(run) : null;
 
     private StepResult EndSteering(Run run)
     {

@@ -34,6 +34,12 @@ internal static class QuarantineCommand
             Terminal.Print(clears ? $"{crash}. It can be loaded again" : crash);
         }
 
+        if (!clears && quarantines is [var first, ..])
+        {
+            Terminal.Print($"To see how it crashed, run on {first.Node}: journalctl -k -b -1");
+            Terminal.Print("Only if the patch was not the cause, allow it again: pcmk-kpatch quarantine --clear");
+        }
+
         var patches = string.Join(", ", quarantines.Select(one => one.Patch).Distinct());
         if (clears && quarantines.Count > 0)
             OperatorAction.Announce(host, Event.QuarantineCleared, $"can be loaded again: {patches}");

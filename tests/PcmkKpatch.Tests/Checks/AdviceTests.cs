@@ -70,8 +70,9 @@ public sealed class AdviceTests
         var half = crashed with { Token = Token.Free, View = crashed.View.With("a", Patched) };
         var all = half with { View = half.View.With("b", Patched) };
 
-        Assert.That(crashed.HowToContinue(), Does.Match($"-b -1.*install a newer.*{Resume}.*{Clear} && {Resume}$"));
-        Assert.That(installed.HowToContinue(), Does.Match($"^a newer patch is installed.*{Resume}.*{Clear}$"));
+        Assert.That(crashed.HowToContinue(), Does.EndWith(Resume).And.Not.Contain(Clear));
+        Assert.That(crashed.HowToEndQuarantine(), Does.StartWith("install a newer patch").And.Not.Contain(Clear));
+        Assert.That(installed.HowToEndQuarantine(), Does.Match($"^a newer patch is installed.*{Clear}$"));
         Assert.That(half.HowToEndQuarantine(), Does.Contain("When all nodes have it").And.Not.Contain(Resume));
         Assert.That(all.HowToEndQuarantine(), Does.Match($"^all nodes have a newer patch[^.]*: {Clear}$"));
     }
@@ -122,9 +123,9 @@ public sealed class AdviceTests
     }
 
     [Test]
-    public void a_node_with_a_bad_update_is_neither_rebooted_nor_returned([Values] bool isRequested) => Assert.That(
+    public void a_bad_update_is_withdrawn_before_anything_else([Values] bool isRequested) => Assert.That(
         ParkedAdvice.Find(Parked("db has failed", TokenUse.Update), Views.Cluster, isRequested),
-        Does.EndWith(isRequested ? ": pcmk-kpatch update --cancel" : "On a: pcmk-kpatch abort"));
+        Does.Match(isRequested ? ": pcmk-kpatch update --cancel$" : "downgrade.*: systemctl reboot$"));
 
     [Test]
     public void a_node_that_still_has_its_services_is_not_rebooted() => Assert.That(
