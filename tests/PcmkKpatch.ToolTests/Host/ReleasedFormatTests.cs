@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using PcmkKpatch.Tests;
 using PcmkKpatch.ToolTests.Support;
 using PcmkKpatch.Updates;
@@ -115,6 +116,8 @@ internal sealed class ReleasedFormatTests(string commit)
         var opened = stored.Select(text => NodeHistory.Parse(text)!);
 
         var written = opened.Select(history => NodeHistory.Text(history.Node, history.Runs.Select(ToRun)));
+        // A trial has these words in addition now.
+        written = written.Select(text => Regex.Replace(text, " also= load=[0-9a-f]+", ""));
         Assert.That(stored, Is.Not.Empty);
         Assert.That(written, Is.EqualTo(stored.Select(EndPhasesInTime)));
     }
@@ -297,8 +300,8 @@ internal sealed class ReleasedFormatTests(string commit)
     private static void AssertWhole(JsonNode stored, Run opened)
     {
         // This is computed from the other parameters, and never read.
-        var lost = FindLost(stored, JsonNode.Parse(Records.Text(opened))).Except(["$.policy.longest_run"]);
-        Assert.That(lost, Is.Empty);
+        var lost = FindLost(FormerTrial.Rename(stored), JsonNode.Parse(Records.Text(opened)));
+        Assert.That(lost.Except(["$.policy.longest_run"]), Is.Empty);
     }
 
     // The paths of the values that are missing or different now. A record may have more members, and a newer format.

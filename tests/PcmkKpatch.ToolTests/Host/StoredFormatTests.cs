@@ -13,7 +13,7 @@ internal sealed class StoredFormatTests
     public void each_format_of_a_run_opens_whole([Range(1, Run.KnownFormat)] int format)
     {
         var sample = Read($"run-{format}.json");
-        var stored = JsonNode.Parse(sample)!.AsObject();
+        var stored = FormerTrial.Rename(JsonNode.Parse(sample)!).AsObject();
 
         var opened = JsonNode.Parse(Records.Text(Records.ReadRun(sample)))!;
 
@@ -45,9 +45,13 @@ internal sealed class StoredFormatTests
 
     // A newer format may have more members.
     private static bool IsKept(JsonNode? stored, JsonNode? opened) =>
-        (stored, opened) is (JsonObject old, JsonObject now)
-            ? old.All(member => now.ContainsKey(member.Key) && IsKept(member.Value, now[member.Key]))
-            : JsonNode.DeepEquals(stored, opened);
+        (stored, opened) switch
+        {
+            (JsonObject old, JsonObject now) =>
+                old.All(member => now.ContainsKey(member.Key) && IsKept(member.Value, now[member.Key])),
+            (JsonArray old, JsonArray now) => old.Count == now.Count && old.Zip(now, IsKept).All(isKept => isKept),
+            _ => JsonNode.DeepEquals(stored, opened),
+        };
 
     private static byte[] Read(string name) =>
         File.ReadAllBytes(Path.Combine(TestContext.CurrentContext.TestDirectory, "Golden", "stored", name));

@@ -81,7 +81,7 @@ internal sealed class WrittenFormatTests
         ["trial-notes-3"] = () => JsonShape.Describe(Records.Default.TrialNotes),
         ["journal-1"] = WriteJournal,
         ["first-seen-1"] = () => [s_seen.Lines.TrimEnd()],
-        ["token-2"] = WriteTokens,
+        ["token-3"] = WriteTokens,
         ["hold-1"] = () => [Hold.Of("n1", s_now, Odd, "anna").Text, Hold.Of(null, null, "", null).Text],
         ["rehearsal-1"] = () => [RehearsalRequest.Of("r1", ["n1", "n2"], Odd, s_now).Text],
         ["history-3"] = () => [NodeHistory.Text("n1", [s_update, s_run, Runs.Full])],
@@ -188,6 +188,7 @@ internal sealed class WrittenFormatTests
             Token.Free,
             Token.FreeFor("n2"),
             .. Enum.GetValues<TokenUse>().Select(use => Token.Held("n1", "run-1", Boot, s_now, use, "abcdef")),
+            Token.Held("n1", "run-1", Boot, s_now, TokenUse.Update, longestAbsence: TimeSpan.FromSeconds(90)),
             parked,
             Token.Halted("n1", "run-1", Boot, s_now, Odd),
         ];

@@ -283,7 +283,7 @@ internal sealed partial class CheckTests : IDisposable
 
         var status = Run("status");
         Assert.That(status.ExitCode, Is.EqualTo(constraint is null ? 2 : 0), status.ToString());
-        Assert.That(status.Output, Does.StartWith($"Rollout  {why}"));
+        Assert.That(status.Output, Does.StartWith($"Services all run\nRollout  {why}"));
         string[] ids = ["node.without-agent", "agent.removed", "agent.kept-away"];
         Assert.That(Found().Select(found => found.Split(' ')[1]).Intersect(ids), Is.EqualTo((string[])[id]));
     }

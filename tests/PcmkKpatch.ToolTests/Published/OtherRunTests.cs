@@ -41,7 +41,7 @@ internal sealed class OtherRunTests : IDisposable
         if (isOurs)
             Says("pinned is down: the drain of n1 has stopped it", "pcs property set maintenance-mode=false");
         else
-            Assert.That(_box.Verb("status").Output, Does.Not.Contain("is down"));
+            Assert.That(_box.Verb("status").Output, Does.StartWith("Services pinned is down\nRollout  n1 has"));
     }
 
     [Test]
@@ -61,7 +61,7 @@ internal sealed class OtherRunTests : IDisposable
         var answer = _box.Verb("status");
 
         Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
-        Assert.That(answer.Output, Does.StartWith("Rollout  n2 is not patched yet: waiting until n1 has carried db"));
+        Assert.That(answer.Output, Does.Contain("\nRollout  n2 is not patched yet: waiting until n1 has carried db"));
     }
 
     [Test]
@@ -105,7 +105,7 @@ internal sealed class OtherRunTests : IDisposable
     {
         var answer = _box.Verb("status");
         Assert.That(answer.ExitCode, Is.EqualTo(2), answer.ToString());
-        Assert.That(answer.Output.Replace("\n         ", " "), Does.StartWith($"Rollout  {summary}"));
+        Assert.That(answer.Output.Replace("\n         ", " "), Does.Contain($"\nRollout  {summary}"));
         Assert.That(answer.Output, Does.Match($"\nTo do    (?s:.*)\n +{remedy}\n"));
     }
 

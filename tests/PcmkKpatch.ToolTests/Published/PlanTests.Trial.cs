@@ -17,7 +17,7 @@ internal sealed partial class PlanTests
 
         Assert.That((Text(trial, "node"), Text(trial, "waiting_node")), Is.EqualTo(("n3", "n1")));
         Assert.That(trial.GetProperty("is_drained").GetBoolean());
-        Assert.That(trial.GetProperty("services").EnumerateArray().Single().GetString(), Is.EqualTo("stack"));
+        Assert.That(trial.GetProperty("services").EnumerateArray().Select(one => one.GetString()), Has.Member("stack"));
     }
 
     [Test]
@@ -26,7 +26,7 @@ internal sealed partial class PlanTests
         Want(Parameters + "order=n2,n1\n");
         _cib.Publish("n3", ("kpatch-patch", "kpatch_1_2"));
 
-        Assert.That(Plan().Output, Does.Match("\nTrial    n3 carries .*lock.* while n2 waits before its drain\n"));
+        Assert.That(Plan().Output, Does.Match("\nTrial    n3 carries .* while n2 waits before its drain. n1 waits "));
     }
 
     [Test]
@@ -41,6 +41,15 @@ internal sealed partial class PlanTests
         _cib.Publish("n3", ("kpatch-patch", "kpatch_1_2"));
 
         Assert.That(Plan().Output, Does.Contain("\nTrial    n3 carries "));
+    }
+
+    [Test]
+    public void without_a_drain_the_services_of_the_last_unpatched_node_have_no_refuge()
+    {
+        Want(Parameters + "drain=none\norder=n2,n1\n");
+        _cib.Publish("n3", ("kpatch-patch", "kpatch_1_2"));
+
+        Assert.That(Plan().Output, Does.Match("\nRefuge   none for .*web"));
     }
 
     [TestCase("drain=none\n", "due", "each node is watched with its services")]

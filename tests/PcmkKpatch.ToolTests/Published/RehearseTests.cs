@@ -199,7 +199,7 @@ internal sealed partial class RehearseTests : IDisposable
         var status = Verb("status").Output;
         Assert.That(
             status,
-            Does.Match(@"^Rollout  n2 is in a rehearsal \(since ")
+            Does.Match(@"\nRollout  n2 is in a rehearsal \(since ")
                 .And.Contain($"\nRehearse 3f2a by anna since {s_request.Since}; not finished on: n2, n3\n")
                 .And.Match(@"\n  n3 .*  waiting\n"));
         Assert.That(Verb("plan").Output, Does.Contain("(rehearsal.under-way)"));

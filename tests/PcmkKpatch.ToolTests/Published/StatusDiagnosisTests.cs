@@ -10,8 +10,7 @@ public sealed class StatusDiagnosisTests
 {
     private const string StartsIfNeeded = "If it is not online then: pcs cluster start n2$";
     private const string SwitchOn = "^switch n2 on. .*: pcs cluster start n2. Only if .*: pcs cluster node remove n2";
-    private const string RebootOrAbort =
-        "^on n2, see .*: journalctl -k -b. Then run on n2: systemctl reboot. Only if .*: pcmk-kpatch abort$";
+    private const string Reboot = "^reboot n2.*: ssh n2 systemctl reboot$";
 
     private static readonly DateTimeOffset s_now = DateTimeOffset.UtcNow;
     private static readonly Token s_held = Token.Held("n2", "run-1", "boot", s_now);
@@ -152,15 +151,15 @@ public sealed class StatusDiagnosisTests
 
         Says(
             s_cluster with { View = isolated, Token = s_held },
-            "^n1 has no quorum, and cannot see n2$",
-            "^run on a node that has quorum: pcmk-kpatch status");
+            "^n1 has no quorum, .* cannot see n2$",
+            "^ask a node that has quorum.* powered off, run on n1: pcs quorum unblock$");
     }
 
     [Test]
     public void a_halted_or_parked_rollout_is_reported_with_a_remedy()
     {
         var released = Token.Released(s_held, "anna", "because n2 is down", s_now);
-        Says(With(s_parked), "^n2 is parked: oops$", RebootOrAbort);
+        Says(With(s_parked), "^n2 is parked: oops$", Reboot);
         Says(With(Token.Halted("n2", "r", "b", s_now, "refused")), "halted by n2: refused", "pcmk-kpatch resume");
         Says(
             With(released, Node("n2") with { Online = false }),
@@ -200,7 +199,7 @@ public sealed class StatusDiagnosisTests
             s_here with { WorkerAlive = true, ActionRequired = Outage("n1") });
         // It has just been parked, or its text was too long.
         foreach (var state in (string[])["parked", "parked: oops. To do: on n2, see: journalctl -k -b. Bri..."])
-            Says(With(s_parked, Published("kpatch-state", state)), "^n2 is parked: oops$", RebootOrAbort);
+            Says(With(s_parked, Published("kpatch-state", state)), "^n2 is parked: oops$", Reboot);
     }
 
     // Any member of the group haclient can write the state of a node.
@@ -238,6 +237,26 @@ public sealed class StatusDiagnosisTests
             "waits in the kernel",
             "does not end, bring all other nodes online, then reboot the node: systemctl reboot --force$",
             Stuck('D'));
+    }
+
+    [TestCase(9, true)]
+    [TestCase(11, false)]
+    public void a_node_that_is_away_is_unknown_until_it_is_overdue(int minutes, bool isUnknown)
+    {
+        var token = Token.Held("n2", "run-1", "boot", s_now.AddMinutes(-minutes), TokenUse.Update);
+        var here = new LocalState(new JournalEntry(null), WorkerAlive: false, Stuck: null, ActionRequired: null);
+
+        var advice = new StatusQuery(With(token, Node("n2") with { Online = false }), here, Wanted: null).Explain();
+
+        Assert.That((advice.IsUnknown, advice.WhatToDo is null), Is.EqualTo((isUnknown, isUnknown)));
+    }
+
+    [Test]
+    public void a_service_that_is_down_after_a_failure_needs_you()
+    {
+        var failed = Tests.Views.Resource("db", null) with { FailCount = 1 };
+
+        Says(With(Token.Free) with { View = s_view with { Resources = [failed] } }, "db has failed$", "crm_mon -1rf$");
     }
 
     [Test]
@@ -339,7 +358,7 @@ public sealed class StatusDiagnosisTests
         Says(
             s_cluster with { Quarantines = [new Quarantine("n2", "boot", "kpatch_1", "abcd", s_now)] },
             "^n2 failed while kpatch_1 was on probation, so that patch is quarantined$",
-            "install a newer one .*: pcmk-kpatch quarantine --clear$");
+            "^install a newer patch .*: pcmk-kpatch quarantine$");
     }
 
     [Test]
