@@ -95,7 +95,8 @@ class Rollout:
 
     def status(self, index: int = 1) -> dict:
         result = self.lab.on(index, ["pcmk-kpatch", "status", "--json"], check=False)
-        if result.exit_code not in (0, 2):
+        # With exit code 1, it still answers if only the state of another node is unknown.
+        if result.exit_code not in (0, 2) and not result.stdout.startswith("{"):
             raise LabError(f"node{index}: status: exit code {result.exit_code}: {result.stderr}")
         return json.loads(result.stdout)
 

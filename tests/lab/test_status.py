@@ -44,19 +44,19 @@ def test_only_the_parked_node_is_blamed_and_only_until_the_cause_is_gone(rollout
     page = shown(lab, here)
     reason = rollout.status(parked)["local_run"]["why"]
     assert " ".join(page.split()).count(reason) == 1, page
-    assert commands(page) == ["journalctl -k -b", "systemctl reboot", "pcmk-kpatch abort"]
+    assert commands(page) == [f"ssh {name} systemctl reboot"]
 
     assert int(re.search(r'num_updates="(\d+)"', lab.on(here, "cibadmin --query").stdout)[1]) >= 10000, "the reboot could lose tickets"
     for index in rollout.nodes:
         lab.kernel_reset(index)
     lab.on(parked, "systemd-run --on-active=1 systemctl reboot")
-    lab.wait_until("its run has ended", lambda: lab.on(here, "pcmk-kpatch status", check=False).stdout.startswith("Rollout  halted"), 300)
+    lab.wait_until("its run has ended", lambda: "\nRollout  halted" in lab.on(here, "pcmk-kpatch status", check=False).stdout, 300)
     lab.wait_until("it has a failed action", lambda: blamed(lab), 120)
     page = shown(lab, here)
-    assert "crashed" not in page and commands(page)[-1] == "pcmk-kpatch quarantine --clear && pcmk-kpatch resume"
+    assert "crashed" not in page and commands(page) == ["pcmk-kpatch resume"]
     assert blamed(lab) == {name}
 
-    lab.on(here, commands(page)[-1])
+    lab.on(here, "pcmk-kpatch resume && pcmk-kpatch quarantine --clear")
     rollout.wait_done()
     lab.wait_until("no failed action is left", lambda: not blamed(lab), 120)
     assert "\nTo do    nothing\n" in shown(lab, here)

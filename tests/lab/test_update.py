@@ -125,10 +125,14 @@ def test_a_failed_scriptlet_parks_its_node_and_no_other_node_is_updated(updates)
     rollout.wait_token("parked node=node1", 300)
 
     status = updates.status(2)
-    assert "scriptlet" in status["summary"] and "dnf reinstall" in status["what_to_do"]
+    assert "scriptlet" in status["summary"] and status["what_to_do"].endswith("On node1: pcmk-kpatch update --repair")
+    assert "node1 is parked" in lab.on(2, ["pcmk-kpatch", "abort"], check=False).stderr
+    assert lab.on(1, ["cat", "/var/lib/programs-installed"]).stdout.count("app-3") == 2
     assert updates.versions("app") == ["3", "2", "3"] and rollout.in_standby() == ["node1"] and updates.boots() == boots
 
-    lab.on(1, "rm /etc/lab-scriptlets/app.post-fails; dnf -y reinstall app && pcmk-kpatch abort && pcmk-kpatch resume", timeout=300)
+    lab.on(1, "rm /etc/lab-scriptlets/app.post-fails")
+    updates.repair(1)
     updates.wait_done()
+    assert lab.on(1, ["cat", "/var/lib/programs-installed"]).stdout.count("app-3 outside") == 3
     assert [now != before for now, before in zip(updates.boots(), boots, strict=True)] == [True, True, False]
     assert updates.versions("app") == ["3"] * 3 and all(map(rollout.patched, rollout.nodes)) and lab.fences() == []

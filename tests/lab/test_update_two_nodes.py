@@ -1,6 +1,7 @@
 """The command update fails on a cluster of two nodes. The tests continue each other."""
 
 import os
+import shutil
 
 import pytest
 
@@ -32,7 +33,7 @@ def test_a_package_without_a_signature_is_found_before_any_drain(updates):
     updates.repository.take_back("lib-2-*")
 
 
-def test_after_a_power_cut_in_the_transaction_the_node_stays_out_until_you_repair_it(updates):
+def test_after_a_power_cut_in_the_transaction_the_node_repairs_itself(updates):
     rollout, lab = updates.rollout, updates.lab
     active = rollout.active()
     updates.offer(app=2, lib=2)
@@ -43,7 +44,23 @@ def test_after_a_power_cut_in_the_transaction_the_node_stays_out_until_you_repai
 
     lab.crash(1)
     (lab.disk(1) / "etc/lab-scriptlets/app.post-waits").unlink()
+    # The repair fetches what it lacks.
+    shutil.rmtree(lab.disk(1) / DOWNLOADS[1:])
     lab.boot(1)
+
+    updates.wait_done()
+    assert updates.versions("app") == updates.versions("lib") == ["2", "2"]
+    assert lab.on(1, "dnf check && rpm --verify app lib").ok and lab.fences() == [] and rollout.active() == active
+
+
+def test_if_that_repair_fails_too_the_node_stays_out_until_you_repair_it(updates):
+    rollout, lab = updates.rollout, updates.lab
+    updates.offer(lib=3)
+    lab.on(1, "touch /etc/lab-scriptlets/lib.post-waits")
+    assert updates.request("--yes", index=2).ok
+    for times in (1, 2):
+        lab.wait_until("the scriptlet runs", lambda n=times: lab.on(1, ["cat", "/var/lib/programs-installed"]).stdout.count("lib-3") == n, 300)
+        lab.on(1, "systemctl kill --signal=KILL pcmk-kpatch-update")
 
     lab.wait_until("node1 says what to do", lambda: "update --repair" in updates.told(1), 120)
     status = lab.on(1, ["pcmk-kpatch", "status"], check=False)
@@ -51,14 +68,12 @@ def test_after_a_power_cut_in_the_transaction_the_node_stays_out_until_you_repai
     assert "update --repair" in lab.on(1, "cat /run/issue.d/pcmk-kpatch.issue").stdout
     lab.on(1, "systemctl start corosync pacemaker")
     assert not lab.on(1, "pgrep -x 'corosync|pacemakerd'", check=False).ok
-    assert rollout.token().startswith("held node=node1") and updates.versions("app") == ["1 2", "1"]
+    assert rollout.token().startswith("held node=node1") and updates.versions("lib") == ["2 3 3", "2"]
 
-    # The repair fetches what it lacks.
-    lab.on(1, f"rm -r {DOWNLOADS}")
+    lab.on(1, "rm /etc/lab-scriptlets/lib.post-waits")
     updates.repair(1)
     updates.wait_done()
-    assert updates.versions("app") == updates.versions("lib") == ["2", "2"]
-    assert lab.on(1, "dnf check && rpm --verify app lib").ok and lab.fences() == [] and rollout.active() == active
+    assert updates.versions("lib") == ["3", "3"] and lab.on(1, "dnf check && rpm --verify app lib").ok
 
 
 def test_without_any_advisory_it_is_unknown_whether_there_are_security_updates(updates):

@@ -124,7 +124,7 @@ def test_a_quarantine_and_a_halted_rollout_survive_the_upgrade(rollout):
     for index in rollout.nodes:
         status = rollout.status(index)
         assert (status["token"]["state"], status["token"]["node"], status["quarantined"]) == ("halted", "node1", [bad.name])
-        assert lab.on(index, ["pcmk-kpatch", "quarantine"]).stdout == quarantine
+        assert lab.on(index, ["pcmk-kpatch", "quarantine"]).stdout.startswith(quarantine)
         assert len(runs(rollout, index)) == len(history[index])
         for now, before in zip(runs(rollout, index), history[index]):
             assert {name: now[name] for name in before} == before
