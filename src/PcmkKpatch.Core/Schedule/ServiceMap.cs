@@ -45,11 +45,11 @@ public sealed class ServiceMap
 
     /// <summary>The nodes, the one with the fewest services first.</summary>
     /// <param name="nodes">The nodes.</param>
-    /// <param name="isIdleLast">Without a drain, the idle nodes are the refuge (law 12).</param>
+    /// <param name="isIdleLast">The other way round: without a drain, the last node is the refuge (law 12).</param>
     public IReadOnlyList<string> Sort(IEnumerable<string> nodes, bool isIdleLast = false) =>
     [
-        .. nodes.Distinct().OrderBy(node => isIdleLast && On(node).Count == 0)
-            .ThenBy(node => On(node).Count).ThenBy(node => node, StringComparer.Ordinal),
+        .. nodes.Distinct().OrderBy(node => isIdleLast ? -On(node).Count : On(node).Count)
+            .ThenBy(node => node, StringComparer.Ordinal),
     ];
 
     /// <summary>The services that this plan interrupts.</summary>
