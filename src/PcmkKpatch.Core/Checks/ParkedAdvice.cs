@@ -52,8 +52,8 @@ public static class ParkedAdvice
     {
         if (view is not null && ClusterChecks.Check(view).FirstOrDefault() is { } issue)
             return $"First fix that {issue.Why}: {issue.Remedy}";
-        if (reason.Contains(Staying, StringComparison.Ordinal))
-            return "Let another node run its services. They then leave by themselves. To see them: crm_mon -1rf";
+        if (reason.Contains(Staying, StringComparison.Ordinal) && view?.ActiveOn(node) is not [])
+            return "First let another node run its services, and put it in standby. To see them: crm_mon -1rf";
         if (!reason.Contains(NotRebooted, StringComparison.Ordinal))
             return null;
         // Only the id is taken from the reason. Root types what is shown, so the words come from the catalogue.

@@ -129,7 +129,7 @@ public sealed class AdviceTests
 
     [Test]
     public void a_node_that_still_has_its_services_is_not_rebooted() => Assert.That(
-        ParkedAdvice.Find(Parked(ParkedAdvice.DescribeStay("oops", "db would run nowhere")), Views.Cluster),
+        ParkedAdvice.Find(Parked(ParkedAdvice.DescribeStay("oops", "db would run nowhere"))),
         Does.StartWith("do not reboot a yet"));
 
     private static Token Parked(string reason, TokenUse use = TokenUse.Run) =>

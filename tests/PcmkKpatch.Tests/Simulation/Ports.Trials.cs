@@ -19,10 +19,14 @@ internal sealed partial class SimPorts
 
     void ITrials.WriteNotes(TrialNotes notes) => Call("Trials.WriteNotes", () => node.TrialNotes = notes);
 
-    bool? ITrials.Monitor(ResourceView resource, TimeSpan limit) =>
-        Words("Trials.Monitor", () => null) is null && world.Cluster.Resources.CanBeMonitoredByHand
+    bool? ITrials.Monitor(ResourceView resource, TimeSpan limit)
+    {
+        var resources = world.Cluster.Resources;
+        world.RunProgram(resources.TimeToMonitorByHand, mustEnd: null);
+        return Words("Trials.Monitor", () => null) is null && resources.CanBeMonitoredByHand
             ? node.Running.ContainsKey(resource.Id) && !node.Dead.Contains(resource.Id)
             : null;
+    }
 
     void ITrials.KeepAway(IReadOnlyList<string> resources, IReadOnlyList<string> nodes) => Call("Trials.KeepAway", () =>
         world.Cluster.WriteKeptAway(node, one => one.KeptAway.UnionWith(nodes.Contains(one.Name) ? resources : [])));

@@ -10,6 +10,8 @@ internal sealed partial class SimResources
     /// <summary>If not, a monitor by hand has no clear result.</summary>
     public bool CanBeMonitoredByHand { get; set; } = true;
 
+    public TimeSpan TimeToMonitorByHand { get; set; }
+
     /// <summary>In the worst case, its monitor has just run.</summary>
     public void Kill(SimNode node, string id)
     {

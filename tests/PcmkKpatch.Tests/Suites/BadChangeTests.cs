@@ -118,6 +118,62 @@ public sealed class BadChangeTests
         Assert.That((story.A.Carries("vip"), story.Token.State), Is.EqualTo((true, TokenState.Parked)));
     }
 
+    [Test]
+    public void you_may_end_the_standby_of_a_failed_node_while_its_services_leave()
+    {
+        var (story, _) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
+        story.When(
+            call => call.Node.Disk.Journal is { Phase: Phase.Drain, Evacuation: Evacuation.Begun },
+            world => world.Admin.StandbyOff(story.A));
+
+        story.Until(() => story.A.Disk.Last?.Verdict == Verdict.Unhealthy, "it has returned", s_long);
+
+        Assert.That((story.InOurStandby(story.A), story.Token.State), Is.EqualTo((false, TokenState.Halted)));
+    }
+
+    [TestCase(Phase.Standby)]
+    [TestCase(Phase.Confirm)]
+    public void no_service_is_kept_away_for_good_if_the_cluster_never_gets_idle(Phase phase)
+    {
+        var (story, _) = Begin(nodes: 3, Change.Patch, "app", Harm.Die, seconds: 20);
+        story.When(
+            call => call.Node.Disk.Journal is { Steering: Steering.On } run && run.Phase == phase,
+            (_, call) =>
+            {
+                call.Node.FailingTool = ("Cluster.Read", story.World.Now + TimeSpan.FromMinutes(40));
+                return Fault.None;
+            });
+
+        story.World.Run(s_long);
+
+        Assert.That(story.World.Nodes.SelectMany(node => node.KeptAway), Is.Empty);
+        Assert.That(story.Token.State, Is.EqualTo(TokenState.Parked));
+    }
+
+    [Test]
+    public void services_also_leave_a_failed_node_if_all_others_have_the_patch([Values] bool hasLostRecords)
+    {
+        var policy = s_policy with { Drain = hasLostRecords ? DrainMode.Standby : DrainMode.None };
+        var (story, _) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20, policy);
+        if (hasLostRecords)
+            story.AtPhase(story.B, Phase.Trial, _ => story.A.Disk.Last = null);
+
+        story.World.Run(s_long);
+
+        Assert.That((hasLostRecords ? story.A : story.B).Running, Is.Empty);
+    }
+
+    [Test]
+    public void a_monitor_that_the_cluster_has_run_meanwhile_is_not_run_by_hand()
+    {
+        var (story, _) = Begin(nodes: 2, Change.Patch, "nothing", Harm.Die, seconds: 0);
+        story.World.Cluster.Resources.TimeToMonitorByHand = TimeSpan.FromSeconds(20);
+
+        story.Until(() => story.B.Disk.Last is not null, "the second run ends", s_long);
+
+        Assert.That(story.B.Disk.Last!.TrialTime, Is.LessThan(s_policy.Soak + TimeSpan.FromSeconds(30)));
+    }
+
     [TestCase(Change.Patch)]
     [TestCase(Change.Kernel)]
     public void a_reboot_frees_the_parked_node_of_the_change(Change change)

@@ -23,7 +23,7 @@ public sealed class EarlyReturnTests
     }
 
     [TestCase("nothing", Verdict.Patched, TokenState.Free)]
-    [TestCase("warning", Verdict.Unhealthy, TokenState.Halted)]
+    [TestCase("warning", Verdict.Unhealthy, TokenState.Parked)]
     [TestCase("abort", Verdict.Aborted, TokenState.Halted)]
     public void the_rest_of_the_soak_is_a_soak(string what, Verdict verdict, TokenState token)
     {
@@ -34,9 +34,10 @@ public sealed class EarlyReturnTests
         if (what == "abort")
             story.World.Admin.Abort(story.A);
         story.World.Admin.Hold(story.B);
-        story.UntilFirstRunEnded();
+        story.Until(() => story.A.Disk.Last is not null || story.Token.State == TokenState.Parked, "the soak ends");
 
-        story.ExpectEnd(verdict, token);
+        var run = story.A.Disk.Journal ?? story.A.Disk.Last;
+        Assert.That((run?.Verdict, story.Token.State), Is.EqualTo((verdict, token)));
         Assert.That(story.A.Disk.Boot.Modules, verdict == Verdict.Patched ? Is.Not.Empty : Is.Empty);
     }
 
