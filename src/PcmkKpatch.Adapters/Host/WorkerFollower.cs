@@ -14,11 +14,12 @@ internal static class WorkerFollower
     /// <param name="timeout">How long the operation may still take; null for no limit.</param>
     /// <param name="isOver">Called repeatedly. Returns true if there is another reason to end.</param>
     /// <param name="to">Receives the lines.</param>
-    public static bool UntilDone(DateTimeOffset since, TimeSpan? timeout, Func<bool> isOver, TextWriter to)
+    /// <param name="shown">The result of <see cref="SkipPast"/>, or 0 to show all that the worker has said.</param>
+    public static bool UntilDone(
+        DateTimeOffset since, TimeSpan? timeout, Func<bool> isOver, TextWriter to, long shown = 0)
     {
         var runs = new EndedRuns();
         var end = timeout is { } limit ? ThisHost.Now().Uptime + limit - s_spare : TimeSpan.MaxValue;
-        var shown = 0L;
         var idleSince = (TimeSpan?)null;
         while (true)
         {
@@ -43,6 +44,9 @@ internal static class WorkerFollower
         Show(shown, to);
         return true;
     }
+
+    /// <summary>Where the messages of a running worker end now.</summary>
+    public static long SkipPast() => WorkerLock.IsHeld() ? Show(0, TextWriter.Null) : 0;
 
     private static long Show(long from, TextWriter to)
     {

@@ -21,14 +21,15 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
         var plan = OperatorRules.Abort(entry, () => host.Node, tokens.Read);
         if (plan.Refusal is { } refusal)
             return Terminal.Refuse(refusal);
+        // Earlier messages can have advice that is wrong now.
+        var (since, shown) = (DateTimeOffset.UtcNow, WorkerFollower.SkipPast());
         if (!plan.WritesRequest)
-            return FollowWorker(DateTimeOffset.UtcNow, "The token is released as soon as the worker continues");
+            return FollowWorker(since, shown, "The token is released as soon as the worker continues");
 
-        var since = DateTimeOffset.UtcNow;
         Files.WriteDurably(Paths.Abort, Encoding.UTF8.GetBytes(Caller.Name));
         var phase = entry.Run is { } run ? $" in phase {run.Phase.Word()}" : "";
         OperatorAction.Announce(host, Event.AbortRequested, $"the run is aborted{phase}", entry.Run);
-        var result = FollowWorker(since, "The abort takes effect as soon as the worker continues");
+        var result = FollowWorker(since, shown, "The abort takes effect as soon as the worker continues");
         // The run may have released the token just before it could see the abort.
         if (result == Exit.NothingToDo
             && FactReader.Try(tokens.Read).OrNull() is { State: TokenState.Free or TokenState.Held })
@@ -40,7 +41,7 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
         return result;
     }
 
-    private int FollowWorker(DateTimeOffset since, string later)
+    private int FollowWorker(DateTimeOffset since, long shown, string later)
     {
         Paths.Prepare();
         if (!WorkerLock.IsHeld())
@@ -49,7 +50,7 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
         Run? parked = null;
         bool IsOver() =>
             (stuck = Heartbeat.FindStuckWorker()) is not null || (parked = FindParkedRun()) is not null;
-        WorkerFollower.UntilDone(since, timeout: null, isOver: IsOver, Console.Out);
+        WorkerFollower.UntilDone(since, timeout: null, isOver: IsOver, Console.Out, shown);
         if (stuck is not null)
             return Terminal.Refuse($"{stuck.Why}. See what to do: pcmk-kpatch status. {later}");
         if (parked is null)

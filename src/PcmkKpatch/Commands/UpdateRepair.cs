@@ -11,13 +11,14 @@ internal static class UpdateRepair
         // The reboot may end this command before it has seen the result.
         if (!ReadRun()!.Update!.SkipsReboot)
             Terminal.Print("If the repair succeeds, the run continues at once, and reboots this node");
+        var shown = WorkerFollower.SkipPast();
         Files.WriteDurably(Paths.Repair, []);
         Paths.Prepare();
         if (!WorkerLock.IsHeld())
             WorkerUnit.Start($"{Caller.Name}, with update --repair");
         bool IsOver() => ReadRun() is not { Update: { } update } run
             || (update.Repairs > repairs && run.Phase != Phase.Update);
-        WorkerFollower.UntilDone(since, timeout: null, IsOver, Console.Out);
+        WorkerFollower.UntilDone(since, timeout: null, IsOver, Console.Out, shown);
         if (ReadRun() is { Verdict: Verdict.Undecided } repaired)
         {
             Terminal.Print($"The update of {repaired.Node} is complete");
