@@ -105,7 +105,8 @@ internal sealed class ReleasedFormatTests(string commit)
         Assert.That(runs, Has.Count.EqualTo(files.Length).And.Count.AtLeast(3));
         foreach (var (file, run) in files.Reverse().Zip(runs))
             AssertWhole(ReadJson(file), run);
-        Assert.That(sample.Values(CibAdmin.HistoryPrefix), Does.Contain(NodeHistory.Text("node2", runs)));
+        var written = WithoutNewWords(NodeHistory.Text("node2", runs));
+        Assert.That(sample.Values(CibAdmin.HistoryPrefix), Does.Contain(written));
     }
 
     [Test]
@@ -116,11 +117,12 @@ internal sealed class ReleasedFormatTests(string commit)
         var opened = stored.Select(text => NodeHistory.Parse(text)!);
 
         var written = opened.Select(history => NodeHistory.Text(history.Node, history.Runs.Select(ToRun)));
-        // A trial has these words in addition now.
-        written = written.Select(text => Regex.Replace(text, " also= load=[0-9a-f]+", ""));
         Assert.That(stored, Is.Not.Empty);
-        Assert.That(written, Is.EqualTo(stored.Select(EndPhasesInTime)));
+        Assert.That(written.Select(WithoutNewWords), Is.EqualTo(stored.Select(EndPhasesInTime)));
     }
+
+    // A trial has these words in addition.
+    private static string WithoutNewWords(string history) => Regex.Replace(history, " also= load=[0-9a-f]+", "");
 
     [TestCase("patched", "state")]
     [TestCase("load", "state")]

@@ -6,7 +6,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// <summary>
 /// The one sentence of "status", and what it says to type. The command itself is in the node lab: it needs a cluster.
 /// </summary>
-public sealed class StatusDiagnosisTests
+public sealed partial class StatusDiagnosisTests
 {
     private const string StartsIfNeeded = "If it is not online then: pcs cluster start n2$";
     private const string SwitchOn = "^switch n2 on. .*: pcs cluster start n2. Only if .*: pcs cluster node remove n2";
@@ -237,26 +237,6 @@ public sealed class StatusDiagnosisTests
             "waits in the kernel",
             "does not end, bring all other nodes online, then reboot the node: systemctl reboot --force$",
             Stuck('D'));
-    }
-
-    [TestCase(9, true)]
-    [TestCase(11, false)]
-    public void a_node_that_is_away_is_unknown_until_it_is_overdue(int minutes, bool isUnknown)
-    {
-        var token = Token.Held("n2", "run-1", "boot", s_now.AddMinutes(-minutes), TokenUse.Update);
-        var here = new LocalState(new JournalEntry(null), WorkerAlive: false, Stuck: null, ActionRequired: null);
-
-        var advice = new StatusQuery(With(token, Node("n2") with { Online = false }), here, Wanted: null).Explain();
-
-        Assert.That((advice.IsUnknown, advice.WhatToDo is null), Is.EqualTo((isUnknown, isUnknown)));
-    }
-
-    [Test]
-    public void a_service_that_is_down_after_a_failure_needs_you()
-    {
-        var failed = Tests.Views.Resource("db", null) with { FailCount = 1 };
-
-        Says(With(Token.Free) with { View = s_view with { Resources = [failed] } }, "db has failed$", "crm_mon -1rf$");
     }
 
     [Test]
