@@ -79,10 +79,8 @@ public sealed partial class NodeRun
     {
         if (verdict == Verdict.TakenAway && HasToken(run))
             return ReturnToService(run with { Reason = $"{run.Reason}; then {reason}" });
-        run = run with { Evacuation = Evacuation.Due, IsStandbyPending = false, WhyServicesStay = reason };
-        var parked = GoTo(run, Phase.Parked);
-        // Each try would interrupt the services again. Without a time since which it waits, there is no other one.
-        return verdict == Verdict.DrainFailed ? parked : PostponeEvacuation(parked.Run!, reason);
+        var parked = GoTo(run with { Evacuation = Evacuation.Due, IsStandbyPending = false }, Phase.Parked);
+        return PostponeEvacuation(parked.Run!, reason);
     }
 
     private StepResult PostponeEvacuation(Run run, string why) =>
