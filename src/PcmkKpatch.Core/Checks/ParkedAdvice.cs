@@ -53,7 +53,11 @@ public static class ParkedAdvice
         if (view is not null && ClusterChecks.Check(view).FirstOrDefault() is { } issue)
             return $"First fix that {issue.Why}: {issue.Remedy}";
         if (reason.Contains(Staying, StringComparison.Ordinal) && view?.ActiveOn(node) is not [])
-            return "First let another node run its services, and put it in standby. To see them: crm_mon -1rf";
+        {
+            return "First let another node run its services. If they do not leave then, put it in standby. "
+                + "To see them: crm_mon -1rf";
+        }
+
         if (!reason.Contains(NotRebooted, StringComparison.Ordinal))
             return null;
         // Only the id is taken from the reason. Root types what is shown, so the words come from the catalogue.

@@ -51,15 +51,19 @@ public sealed partial class NodeRun
     }
 
     // Null if the node stays as it is for now.
-    private StepResult? BeginEvacuation(Run run)
+    private StepResult? BeginEvacuation(Run run, ClusterView view)
     {
         if (run.Steering != Steering.None)
             return EndSteering(run);
         // The last try has failed, and a service may need this node.
         if (run is { Evacuation: Evacuation.Due, WhyServicesStay.Length: > 0 } && ports.Cluster.ReadStandby().IsOurs)
             ports.Cluster.ClearStandby();
-        var hasJustTried = run.WhyServicesStay.Length > 0 && run.TimeWaited(Now) < s_evacuationRetry;
-        if (run.Evacuation != Evacuation.Due || hasJustTried)
+        if (run.Evacuation != Evacuation.Due)
+            return null;
+        // Its drain has failed. The same members would fail again, and each try interrupts the services.
+        if (run is { WhyServicesStay.Length: > 0, WaitingSince: null })
+            return HaveMembersChanged(run, view) ? PostponeEvacuation(run, run.WhyServicesStay) : null;
+        if (run.WhyServicesStay.Length > 0 && run.TimeWaited(Now) < s_evacuationRetry)
             return null;
         var found = Fact.Try(() => (View: ports.Cluster.Read(), HasToken: HasToken(run)));
         if (!found.IsKnown(out var now, out _) || !now.HasToken)
@@ -79,9 +83,13 @@ public sealed partial class NodeRun
     {
         if (verdict == Verdict.TakenAway && HasToken(run))
             return ReturnToService(run with { Reason = $"{run.Reason}; then {reason}" });
-        var parked = GoTo(run with { Evacuation = Evacuation.Due, IsStandbyPending = false }, Phase.Parked);
-        return PostponeEvacuation(parked.Run!, reason);
+        run = run with { Evacuation = Evacuation.Due, IsStandbyPending = false, WhyServicesStay = reason };
+        var parked = GoTo(run, Phase.Parked);
+        return verdict == Verdict.DrainFailed ? parked : PostponeEvacuation(parked.Run!, reason);
     }
+
+    private static bool HaveMembersChanged(Run run, ClusterView view) =>
+        view.Nodes.Any(node => node.Name != run.Node && node.IsLost == run.NodeBaseline.Contains(node.Name));
 
     private StepResult PostponeEvacuation(Run run, string why) =>
         StepResult.AtOnce(run with { WhyServicesStay = why, WaitingSince = Now.Uptime });

@@ -17,7 +17,7 @@ public sealed partial class NodeRun
             return repair;
         var reason = ParkedAdvice.DescribeStay(run.Reason, run.WhyServicesStay);
         var parked = KeepTokenParked(run, reason);
-        if (BeginEvacuation(run) is { } step)
+        if (BeginEvacuation(run, view) is { } step)
             return step;
         run = NoteServicesThatNeedThisNode(run, view);
         if (run.NeededFor.Length > 0)

@@ -119,6 +119,25 @@ public sealed class BadChangeTests
     }
 
     [Test]
+    public void a_failed_evacuation_is_only_repeated_after_the_members_have_changed([Values(2, 3)] int nodes)
+    {
+        var (story, _) = Begin(nodes, Change.Patch, "app", Harm.Warn, seconds: 20);
+        var (world, resources) = (story.World, story.World.Cluster.Resources);
+        story.When(call => call.Node.Disk.Journal?.Evacuation is Evacuation.Due, _ => resources.WillNotStop.Add("db"));
+        story.Until(() => story.Token.Reason.Contains("not drained after"), "its drain fails", s_long);
+        var failed = world[story.Token.Node];
+        story.Until(() => !story.InOurStandby(failed), "it is taken back");
+        resources.WillNotStop.Clear();
+        var since = failed.Disk.Journal!.PhaseSince;
+
+        world.Run(s_long);
+        Assert.That((failed.Disk.Journal!.PhaseSince, story.InOurStandby(failed)), Is.EqualTo((since, false)));
+
+        world.Nodes.FindLast(node => node != failed)!.Reboot();
+        story.Until(() => story.InOurStandby(failed) && failed.Running.Count == 0, "its services leave", s_long);
+    }
+
+    [Test]
     public void you_may_end_the_standby_of_a_failed_node_while_its_services_leave()
     {
         var (story, _) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
