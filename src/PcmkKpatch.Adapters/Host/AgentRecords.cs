@@ -35,6 +35,8 @@ internal static class AgentRecords
         var answer = JsonElement.Parse(json, s_options);
         return new PackageAnswer(Text(answer, "kernel"))
         {
+            // The first format lacks it.
+            Wanted = answer.TryGetProperty("wanted", out _) ? OptionalText(answer, "wanted") : null,
             Answered = OptionalTime(answer, "answered"),
             Failed = OptionalTime(answer, "failed"),
             Problem = Text(answer, "problem"),

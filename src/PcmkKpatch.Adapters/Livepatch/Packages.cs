@@ -40,9 +40,9 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
     /// <summary>The newest patch for that kernel, as far as it is known without asking dnf.</summary>
     public static PatchChoice Known(string release) => Last(release)?.Choice() ?? PatchFolders.Newest(release);
 
-    /// <summary>dnf's last answer is so old that the worker should ask again.</summary>
+    /// <summary>The worker should ask for the newest package: dnf's last answer is old, or about another one.</summary>
     public bool IsQueryDue(string release) =>
-        Last(release) is not { } known || IsOld(known, s_agentsAnswerLasts, s_agentsFailureLasts);
+        Last(release) is not { Wanted: null } known || IsOld(known, s_agentsAnswerLasts, s_agentsFailureLasts);
 
     /// <summary>Why dnf did not answer the last time; null if it did.</summary>
     public static string? Problem(string release) => Last(release) is { Failed: not null } known ? known.Problem : null;

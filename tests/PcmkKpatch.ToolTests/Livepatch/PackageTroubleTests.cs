@@ -216,6 +216,22 @@ internal sealed class PackageTroubleTests
         Assert.That(File.Exists("/var/dnf-was-called"), Is.False);
     });
 
+    [Test]
+    public void an_answer_about_an_approved_package_is_kept_but_says_nothing_of_the_newest() => PackageNode.Run(
+        [], [Nine, Ten], node =>
+    {
+        string PathOf(string? wanted) => ((PatchChoice.Found)node.Packages.Find(Rpms.Kernel, wanted)).Module.Path;
+        var nine = Path.GetFileNameWithoutExtension(Nine);
+        Assert.That(PathOf(nine), Is.EqualTo(Rpms.PathOf(9)));
+        var answer = File.ReadAllText("/run/pcmk-kpatch/package");
+        node.Uptime += TimeSpan.FromMinutes(1);
+        Assert.That(PathOf(nine), Is.EqualTo(Rpms.PathOf(9)));
+        Assert.That(File.ReadAllText("/run/pcmk-kpatch/package"), Is.EqualTo(answer), "dnf was asked again");
+
+        Assert.That(node.Packages.IsQueryDue(Rpms.Kernel), Is.True);
+        Assert.That(PathOf(null), Is.EqualTo(Rpms.PathOf(10)));
+    });
+
     // The self-check asks this before it publishes anything.
     [Test]
     public void the_cache_is_not_waited_for_if_dnf_hangs() => PackageNode.Run([], [Ten], _ =>
