@@ -120,7 +120,7 @@ def test_parameters_are_set_as_the_pages_do(rollout, typist):
     for index in rollout.nodes:
         folder = lab.disk(index) / "usr/local/sbin"
         folder.mkdir(parents=True, exist_ok=True)
-        (folder / "hana-gate").write_text(documents.program("sap-hana.md"))
+        (folder / "hana-gate").write_text(documents.programs("sap-hana.md")[0])
         typist.type("chmod 755 /usr/local/sbin/hana-gate", node=index)
         (folder / "replicas-gate").write_text(documents.program("configuration.md"))
         typist.type("chmod 755 /usr/local/sbin/replicas-gate", node=index)
