@@ -43,6 +43,9 @@ def without_product_afterwards(rollout):
     for index in rollout.nodes:
         lab.on(index, "dpkg --purge pcmk-kpatch && rm -rf /run/pcmk-kpatch /usr/lib/kpatch /var/lib/kpatch", timeout=180)
     lab.on(1, ["cibadmin", "--delete", "--xml-text", '<cluster_property_set id="pcmk-kpatch-properties"/>'])
+    # A node also reads the runs from Pacemaker's backups of the CIB.
+    forget = "cd /var/lib/pacemaker/cib && test -f cib.xml && ! grep -q pcmk-kpatch-history cib.xml && rm -f cib-*.raw*"
+    lab.wait_until("no CIB has a run", lambda: all(lab.on(index, forget, check=False).ok for index in rollout.nodes))
 
 
 def start(rollout, *releases: str, **parameters: str) -> None:
