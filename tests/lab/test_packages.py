@@ -36,15 +36,18 @@ def set_patch(rollout, value):
     lab.wait_until("the agent is started on all nodes", lambda: rollout.agents() == 3)
 
 
-def check_again(rollout):
-    """Makes the nodes check the repository again, as they do every hour.
+def offer(rollout, repository, number, **options):
+    """Offers a patch, and makes the nodes check the repository again, as they do every hour.
 
-    Without the result of the last check, the next monitor starts one. First wait for a running check, because it has
-    read the old repository and would still write its result."""
+    Without the result of the last check, the next monitor starts one. First wait for the end of all workers: one may
+    have read the old repository and still write its result, or find the patch early and wait for the other nodes."""
+    lab = rollout.lab
+    lab.wait_until("no worker is running", lambda: not any(lab.on(
+        index, ["systemctl", "is-active", "--quiet", "pcmk-kpatch-run.service"], check=False).ok for index in rollout.nodes))
+    module = repository.offer(number, **options)
     for index in rollout.nodes:
-        rollout.lab.wait_until(f"no worker is running on node{index}", lambda index=index: not rollout.lab.on(
-            index, ["systemctl", "is-active", "--quiet", "pcmk-kpatch-run.service"], check=False).ok)
-        rollout.lab.on(index, "rm -f /run/pcmk-kpatch/package")
+        lab.on(index, "rm -f /run/pcmk-kpatch/package")
+    return module
 
 
 def test_a_package_is_rolled_out_without_running_its_scriptlets(rollout, repository):
@@ -52,8 +55,7 @@ def test_a_package_is_rolled_out_without_running_its_scriptlets(rollout, reposit
     before = rollout.active()
     with Observer(rollout) as observer:
         number = rollout.next_number()
-        rollout.module = repository.offer(number)
-        check_again(rollout)
+        rollout.module = offer(rollout, repository, number)
         rollout.wait_done()
     assert observer.violations == []
     assert set(observer.holders) == {"node1", "node2", "node3"}
@@ -72,10 +74,9 @@ def test_a_package_with_dependencies_is_refused_before_the_standby(rollout, repo
     lab = rollout.lab
     good = rollout.module
     repository.offer_other("patch-tools")
-    bad = repository.offer(rollout.next_number(), more="Requires: patch-tools")
     before = [repository.installed(i) for i in rollout.nodes]
     with Observer(rollout) as observer:
-        check_again(rollout)
+        bad = offer(rollout, repository, rollout.next_number(), more="Requires: patch-tools")
         lab.wait_until("you must act on all nodes", lambda: all(rollout.monitor_result(i) == 190 for i in rollout.nodes), 120)
     assert "installing dependencies patch-tools" in lab.on(1, ["cat", "/run/pcmk-kpatch/action-required"]).stdout
     assert observer.holders == [] and observer.violations == [] and rollout.token() == "free"
@@ -93,8 +94,7 @@ def test_a_run_waits_for_a_locked_dnf_and_names_the_process(rollout, repository)
         # This is how dnf locks: a file with a pid, which is valid while the process exists.
         lab.on(index, "systemd-run --unit=holder sleep 600; "
                       "systemctl show --property=MainPID --value holder | tr -d '\\n' >/var/lib/dnf/rpmdb_lock.pid")
-    rollout.module = repository.offer(rollout.next_number())
-    check_again(rollout)
+    rollout.module = offer(rollout, repository, rollout.next_number())
     first = int(lab.wait_until("a node has the token", lambda: re.match(r"held node=node(\d)", rollout.token()), 120)[1])
     rollout.wait_phase(first, "install")
     lab.wait_until("the run reports which process has the lock", lambda: "locked by sleep (process " in rollout.journal(first), 60)
