@@ -78,7 +78,7 @@ def test_a_package_with_dependencies_is_refused_before_the_standby(rollout, repo
     with Observer(rollout) as observer:
         bad = offer(rollout, repository, rollout.next_number(), more="Requires: patch-tools")
         lab.wait_until("you must act on all nodes", lambda: all(rollout.monitor_result(i) == 190 for i in rollout.nodes), 120)
-    assert "installing dependencies patch-tools" in lab.on(1, ["cat", "/run/pcmk-kpatch/action-required"]).stdout
+    assert "alone: patch-tools 1-1 (new)" in lab.on(1, ["cat", "/run/pcmk-kpatch/action-required"]).stdout
     assert observer.holders == [] and observer.violations == [] and rollout.token() == "free"
     assert rollout.in_standby() == []
     assert [repository.installed(i) for i in rollout.nodes] == before
