@@ -54,8 +54,8 @@ public static class ParkedAdvice
             return $"First fix that {issue.Why}: {issue.Remedy}";
         if (reason.Contains(Staying, StringComparison.Ordinal) && view?.ActiveOn(node) is not [])
         {
-            return "First let another node run its services. If they do not leave then, put it in standby. "
-                + "To see them: crm_mon -1rf";
+            return "First let another node run its services, and clean up their failures. If they do not leave then, "
+                + "put it in standby. To see them: crm_mon -1rf";
         }
 
         if (!reason.Contains(NotRebooted, StringComparison.Ordinal))

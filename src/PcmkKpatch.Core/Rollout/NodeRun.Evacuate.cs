@@ -55,15 +55,17 @@ public sealed partial class NodeRun
     {
         if (run.Steering != Steering.None)
             return EndSteering(run);
-        // The last try has failed, and a service may need this node.
-        if (run is { Evacuation: Evacuation.Due, WhyServicesStay.Length: > 0 } && ports.Cluster.ReadStandby().IsOurs)
-            ports.Cluster.ClearStandby();
-        if (run.Evacuation != Evacuation.Due)
+        if (run.Evacuation is Evacuation.None or Evacuation.Begun)
             return null;
-        // Its drain has failed. The same members would fail again, and each try interrupts the services.
-        if (run is { WhyServicesStay.Length: > 0, WaitingSince: null })
-            return HaveMembersChanged(run, view) ? PostponeEvacuation(run, run.WhyServicesStay) : null;
-        if (run.WhyServicesStay.Length > 0 && run.TimeWaited(Now) < s_evacuationRetry)
+        var hasTried = run.WhyServicesStay.Length > 0;
+        // A service may need this node.
+        if (hasTried && ports.Cluster.ReadStandby().IsOurs)
+            ports.Cluster.ClearStandby();
+        if (run.Evacuation == Evacuation.Failed)
+            return WatchForChange(run, view);
+        // A failure-timeout looks like a cleanup, and comes again and again. So each failed drain doubles the delay.
+        var isDelayed = run.FailedEvacuations > 1 && Elapsed(run) < run.Policy.RetryAfter(run.FailedEvacuations - 1);
+        if (isDelayed || (hasTried && run.TimeWaited(Now) < s_evacuationRetry))
             return null;
         var found = Fact.Try(() => (View: ports.Cluster.Read(), HasToken: HasToken(run)));
         if (!found.IsKnown(out var now, out _) || !now.HasToken)
@@ -83,16 +85,30 @@ public sealed partial class NodeRun
     {
         if (verdict == Verdict.TakenAway && HasToken(run))
             return ReturnToService(run with { Reason = $"{run.Reason}; then {reason}" });
-        run = run with { Evacuation = Evacuation.Due, IsStandbyPending = false, WhyServicesStay = reason };
-        var parked = GoTo(run, Phase.Parked);
-        return verdict == Verdict.DrainFailed ? parked : PostponeEvacuation(parked.Run!, reason);
+        run = run with { IsStandbyPending = false, WhyServicesStay = reason };
+        if (verdict != Verdict.DrainFailed)
+            return PostponeEvacuation(GoTo(run, Phase.Parked).Run!, reason);
+        run = run with { Evacuation = Evacuation.Failed, FailedEvacuations = run.FailedEvacuations + 1 };
+        return GoTo(run, Phase.Parked);
     }
 
-    private static bool HaveMembersChanged(Run run, ClusterView view) =>
-        view.Nodes.Any(node => node.Name != run.Node && node.IsLost == run.NodeBaseline.Contains(node.Name));
+    // The same cluster would fail again, and each try interrupts the services. So wait until a member has left, joined
+    // or been fenced, or until a failure is cleaned up.
+    private StepResult? WatchForChange(Run run, ClusterView view)
+    {
+        static IEnumerable<(string, string)> ListPlaces(IEnumerable<FailCount> failures) =>
+            failures.Select(failure => (failure.Resource, failure.Node));
+        bool HasChanged(NodeView node) =>
+            node.IsLost == run.NodeBaseline.Contains(node.Name) || node.LastFenced > Now.Wall - Elapsed(run);
+        var (before, now) = (ListPlaces(run.FailureBaseline!), ListPlaces(view.Failures));
+        var others = view.Nodes.Where(node => node.IsMember && node.Name != run.Node);
+        if (before.Except(now).Any() || others.Any(HasChanged))
+            return PostponeEvacuation(run, run.WhyServicesStay);
+        return now.Except(before).Any() ? StepResult.AtOnce(run with { FailureBaseline = view.Failures }) : null;
+    }
 
     private StepResult PostponeEvacuation(Run run, string why) =>
-        StepResult.AtOnce(run with { WhyServicesStay = why, WaitingSince = Now.Uptime });
+        StepResult.AtOnce(run with { Evacuation = Evacuation.Due, WhyServicesStay = why, WaitingSince = Now.Uptime });
 
     // Pacemaker does not know which nodes have the bad change, and may choose one of them for a service. So those are
     // closed to it, until the cluster has started it elsewhere. If that fails, the service is no worse off.

@@ -11,6 +11,9 @@ public enum Evacuation
 
     /// <summary>It is drained, or is being drained.</summary>
     Begun,
+
+    /// <summary>Its drain has failed, so it has its services again. Nothing has changed in the cluster since.</summary>
+    Failed,
 }
 
 /// <summary>Whether a run keeps services away from the nodes that have a bad change.</summary>

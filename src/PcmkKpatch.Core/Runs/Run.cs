@@ -138,12 +138,15 @@ public sealed record Run
     /// <summary>How the node is drained. An administrator's standby drains it too.</summary>
     public DrainMode Drain => Evacuation switch
     {
-        Evacuation.Due => DrainMode.None,
+        Evacuation.Due or Evacuation.Failed => DrainMode.None,
         Evacuation.Begun => DrainMode.Standby,
         _ => FoundInStandby || NewKernel is not null ? DrainMode.Standby : Policy.Drain,
     };
 
     public Evacuation Evacuation { get; init; }
+
+    /// <summary>How often the drain of the parked node has failed.</summary>
+    public int FailedEvacuations { get; init; }
 
     /// <summary>The issue that keeps the services on the parked node; empty if there is none.</summary>
     public string WhyServicesStay { get; init; } = "";

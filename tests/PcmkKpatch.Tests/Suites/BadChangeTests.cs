@@ -102,7 +102,34 @@ public sealed class BadChangeTests
     }
 
     [Test]
-    public void a_failed_node_takes_a_service_back_that_does_not_start_elsewhere()
+    public void a_failed_node_takes_a_service_back_until_you_have_fixed_why_it_does_not_start_elsewhere()
+    {
+        var story = FailEvacuation();
+        Assert.That((story.A.Carries("vip"), story.Token.State), Is.EqualTo((true, TokenState.Parked)));
+
+        story.World.Admin.RepairResources();
+
+        story.Until(() => story.B.Carries("vip") && story.A.Running.Count == 0, "it leaves", TimeSpan.FromMinutes(2));
+    }
+
+    [Test]
+    public void a_failure_timeout_repeats_a_failed_evacuation_ever_more_rarely()
+    {
+        var story = FailEvacuation();
+        var partition = story.A.Partition!;
+
+        for (var minutes = 0; minutes < 120; minutes += 2)
+        {
+            partition.Failed.Clear();
+            story.World.Cluster.Changed(partition);
+            story.World.Run(TimeSpan.FromMinutes(2));
+        }
+
+        // The first try, one at once, and then after 15, 30 and 60 minutes.
+        Assert.That(story.A.Disk.Journal!.FailedEvacuations, Is.EqualTo(5));
+    }
+
+    private static Story FailEvacuation()
     {
         var (story, _) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
         story.AtPhase(story.A, Phase.Drain, _ => story.AtPhase(story.A, Phase.Parked, world =>
@@ -111,11 +138,9 @@ public sealed class BadChangeTests
             story.B.Running.Remove("vip");
             story.A.Running["vip"] = "Started";
         }));
-
         story.Until(() => story.Token.Reason.Contains("vip did not start"), "it says why", s_long);
         story.World.Run(TimeSpan.FromSeconds(5));
-
-        Assert.That((story.A.Carries("vip"), story.Token.State), Is.EqualTo((true, TokenState.Parked)));
+        return story;
     }
 
     [Test]
