@@ -125,7 +125,7 @@ internal sealed class FirstReleaseMove
         if (pairs.Count > 0)
             return Write("--replace", path, SetXml(newId, pairs));
         // cibadmin reports success even if nothing is at the path. The next read shows that.
-        return FirstReleaseSet.TryWrite("--delete", "--xpath", path);
+        return CibWriter.TryAt("--delete", path);
     }
 
     // The histories of a large cluster are longer than an argument may be.
@@ -134,7 +134,7 @@ internal sealed class FirstReleaseMove
         using var scratch = new ScratchFolder();
         var file = scratch.At("properties.xml");
         Files.WriteNew(file, xml);
-        return FirstReleaseSet.TryWrite(operation, "--xpath", path, "--xml-file", file);
+        return CibWriter.TryAt(operation, path, "--xml-file", file);
     }
 
     private static string SetXml(string id, IEnumerable<XmlElement> pairs) =>

@@ -52,7 +52,7 @@ internal static class FirstReleaseSet
         var set = $"<cluster_property_set id=\"{Id}\">{token.Xml}{(isHistoryHere ? history!.Xml : "")}"
             + "</cluster_property_set>";
         var path = $"{Config}/cluster_property_set[{HasToken} and @value='{from.FirstReleaseText}']]";
-        return TryWrite("--modify", "--xpath", path, "--xml-text", set);
+        return CibWriter.TryAt("--modify", path, "--xml-text", set);
     }
 
     /// <summary>Keeps older nodes from starting a run, but only while the token is in this set.</summary>
@@ -61,15 +61,6 @@ internal static class FirstReleaseSet
         const string Path = $"{Config}[cluster_property_set[{HasToken}]] and not(*/nvpair[@id='{GuardId}'])]";
         const string Guard = $"<crm_config><cluster_property_set id=\"{GuardSet}\"><nvpair id=\"{GuardId}\" "
             + $"name=\"{CibAdmin.HoldName}\" value=\"{FirstReleaseNodes.Guard}\"/></cluster_property_set></crm_config>";
-        _ = TryWrite("--modify", "--xpath", Path, "--xml-text", Guard);
-    }
-
-    /// <summary>Runs cibadmin. False if nothing is at the path, so that nothing was written.</summary>
-    public static bool TryWrite(params string[] arguments)
-    {
-        var answer = CibWriter.TryRun(CibAdmin.Name, arguments);
-        return answer.ExitCode is 0 or CibAdmin.NoSuchObject
-            ? answer.ExitCode == 0
-            : throw Tool.Failed(CibAdmin.Name, arguments, answer);
+        _ = CibWriter.TryAt("--modify", Path, "--xml-text", Guard);
     }
 }

@@ -232,7 +232,7 @@ internal static class CibAdmin
 
     /// <summary>Writes a value, or replaces it.</summary>
     /// <returns>False if our property set is missing: then no run was ever started in this cluster.</returns>
-    public static bool Put(CibValue value) => TryPut([value], NoSuchObject, "--modify", "--xpath", $"{SetPath}]");
+    public static bool Put(CibValue value) => PutAt($"{SetPath}]", value);
 
     /// <summary>Requests a rehearsal.</summary>
     /// <returns>False if one was requested already.</returns>
@@ -273,27 +273,32 @@ internal static class CibAdmin
 
     private static string Escape(string text) => SecurityElement.Escape(text);
 
-    // Returns false if cibadmin ended with the exit code "refused".
-    private static bool TryPut(IEnumerable<CibValue> values, int refused, params string[] how)
-    {
-        var nvpairs = string.Concat(values.Select(value => value.Xml));
-        string[] arguments =
-            [.. how, "--xml-text", $"<cluster_property_set id=\"{SetId}\">{nvpairs}</cluster_property_set>"];
-        var answer = CibWriter.TryRun(Name, arguments);
-        if (answer.ExitCode != 0 && answer.ExitCode != refused)
-            throw Tool.Failed(Name, arguments, answer);
-        return answer.ExitCode == 0;
-    }
+    private static string SetXml(params CibValue[] values) => $"<cluster_property_set id=\"{SetId}\">"
+        + $"{string.Concat(values.Select(value => value.Xml))}</cluster_property_set>";
+
+    private static bool PutAt(string path, params CibValue[] values) =>
+        CibWriter.TryAt("--modify", path, "--xml-text", SetXml(values));
 
     /// <summary>Writes a value if there is none.</summary>
     public static bool Create(CibValue value)
     {
-        bool Add() =>
-            TryPut([value], NoSuchObject, "--modify", "--xpath", $"{SetPath} and not(nvpair[@id='{value.Id}'])]");
-        // If our property set exists, "--create" fails, and every node logs an error.
-        bool CreateSet() => !Has($"{SetPath}]") && TryPut([value], AlreadyExists, "--create", "-o", "crm_config");
-        // Another node may have created the set meanwhile.
-        return Add() || CreateSet() || Add();
+        bool Add() => PutAt($"{SetPath} and not(nvpair[@id='{value.Id}'])]", value);
+        // If our property set exists, "--create" fails, and every node logs an error. Another node may have created
+        // the set meanwhile.
+        return Add() || (!Has($"{SetPath}]") && CreateSet(value)) || Add();
+    }
+
+    // False if it exists already.
+    private static bool CreateSet(CibValue value)
+    {
+        string[] arguments = ["--create", "-o", "crm_config", "--xml-text", SetXml(value)];
+        var answer = CibWriter.TryRun(Name, arguments);
+        return answer.ExitCode switch
+        {
+            0 => true,
+            AlreadyExists when Has($"{SetPath}]") => false,
+            _ => throw Tool.Failed(Name, arguments, answer),
+        };
     }
 
     /// <summary>Changes a value if it is still the old one. Null stands for none. Both need no escaping.</summary>
@@ -304,7 +309,7 @@ internal static class CibAdmin
             return to is null || Create(new CibValue(id, to));
         var isOld = $"nvpair[@id='{id}' and @value='{from}']";
         if (to is not null)
-            return TryPut([new(id, to), .. others], NoSuchObject, "--modify", "--xpath", $"{SetPath} and {isOld}]");
+            return PutAt($"{SetPath} and {isOld}]", [new(id, to), .. others]);
         // cibadmin reports success even if there was nothing to delete.
         CibWriter.Run(Name, ["--delete", "--xpath", $"{SetPath}]/{isOld}"]);
         return QueryOwn(id) is null;

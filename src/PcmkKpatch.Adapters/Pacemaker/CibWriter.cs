@@ -7,6 +7,8 @@ namespace PcmkKpatch.Pacemaker;
 internal static class CibWriter
 {
     private const string Quorum = "/cib/configuration/crm_config/cluster_property_set/nvpair[@name='no-quorum-policy'";
+    private const string ManyUpdates = "10000";
+    private const int MostTries = 3;
 
     /// <summary>Reads this node's membership. Tests replace it, because a CIB in a file has no members.</summary>
     public static Func<Membership> ReadMembership { get; set; } = AskCluster;
@@ -30,8 +32,28 @@ internal static class CibWriter
         var answer = Tool.TryRun(tool, arguments);
         // The change itself was made, so a failure of this is not reported.
         if (answer.ExitCode == 0)
-            _ = Attempt.Run(RaiseUpdates);
+            _ = Attempt.Run(() => _ = RaiseUpdates());
         return answer;
+    }
+
+    /// <summary>Has cibadmin change what is at an XPath, which is also the condition of this atomic change.</summary>
+    /// <returns>False if nothing is there, so that nothing was written.</returns>
+    /// <exception cref="ToolFailedException">It may have been written or not.</exception>
+    public static bool TryAt(string operation, string path, params string[] input)
+    {
+        string[] arguments = [operation, "--xpath", path, .. input];
+        // Another node may change the CIB between our write and our query.
+        for (var tries = 1; ; tries++)
+        {
+            var answer = TryRun(CibAdmin.Name, arguments);
+            if (answer.ExitCode == 0)
+                return true;
+            // cibadmin has this exit code also if it cannot use the input. So only a query shows that nothing is there.
+            if (answer.ExitCode == CibAdmin.NoSuchObject && !CibAdmin.Has(path))
+                return false;
+            if (answer.ExitCode != CibAdmin.NoSuchObject || tries == MostTries)
+                throw Tool.Failed(CibAdmin.Name, arguments, answer);
+        }
     }
 
     /// <summary>
@@ -40,10 +62,15 @@ internal static class CibWriter
     /// that is more than the cluster has, its nearly empty status counts as the newer one, and the tickets are lost:
     /// cib_process_replace() in lib/cib/cib_ops.c. So this follows each change that we make.
     /// </summary>
+    /// <exception cref="ToolFailedException">A query does not show the high count afterwards.</exception>
     public static void BumpVersion()
     {
         RequireMembership();
-        RaiseUpdates();
+        for (var tries = 1; RaiseUpdates(); tries++)
+        {
+            if (tries == MostTries)
+                throw new ToolFailedException(CibAdmin.Name, 0, $"num_updates of the CIB stays below {ManyUpdates}");
+        }
     }
 
     /// <exception cref="ToolFailedException">This node must not write, or that is unknown.</exception>
@@ -67,13 +94,13 @@ internal static class CibWriter
         return new Membership(node, hasJoined, hasQuorum.Await() || CibAdmin.Has($"{Quorum} and @value='ignore']"));
     }
 
-    private static void RaiseUpdates()
+    // False if the count was high already. Since 3.0.1, "--xpath" fails with the input <cib>: prepare_input() in
+    // daemons/based/based_callbacks.c. So a query comes first. The write adds, because a value could lower the count.
+    private static bool RaiseUpdates()
     {
-        const string Updates = "10000";
-        string[] arguments =
-            ["--modify", "--xpath", $"/cib[@num_updates<{Updates}]", "--xml-text", $"<cib num_updates=\"{Updates}\"/>"];
-        var answer = Tool.TryRun(CibAdmin.Name, arguments);
-        if (answer.ExitCode is not (0 or CibAdmin.NoSuchObject))
-            throw Tool.Failed(CibAdmin.Name, arguments, answer);
+        if (CibAdmin.Has($"/cib[@num_updates>={ManyUpdates}]"))
+            return false;
+        Tool.Run(CibAdmin.Name, ["--modify", "--xml-text", $"<cib num_updates=\"num_updates+={ManyUpdates}\"/>"]);
+        return true;
     }
 }

@@ -48,16 +48,46 @@ internal sealed partial class ToolContractTests
     [TestCase(108, 105, false)]
     public void a_new_token_does_not_replace_another_one(int create, int modify, bool isCreated) => WithTools(() =>
     {
-        var script = $"case $1 in --create) exit {create} ;; --modify) exit {modify} ;; --query) exit 105 ;; esac; "
-            + "exit 64";
-        Shell.WriteProgram("/usr/sbin/cibadmin", script);
+        Shell.WriteProgram("/usr/sbin/cibadmin", $"""
+            case $* in
+                --create*) mkdir /run/created; exit {create} ;;
+                --modify*) exit {modify} ;;
+                --query*"properties']") [ -d /run/created ] && exit; exit 105 ;;
+                --query*) exit 105 ;;
+            esac
+            exit 64
+            """);
         Assert.That(new CibToken().Swap(null, Token.Free), Is.EqualTo(isCreated));
+    });
+
+    [Test]
+    public void a_value_does_not_count_as_existing_only_because_cibadmin_says_so() => WithTools(() =>
+    {
+        Shell.WriteProgram("/usr/sbin/cibadmin", "[ $1 = --create ] && exit 108; exit 105");
+        AssertFails(() => CibAdmin.Create(new CibValue("id", "text")), new Reply(108));
+    });
+
+    [Test]
+    public void a_write_that_finds_nothing_fails_if_a_query_finds_it() => WithTools(() =>
+    {
+        Shell.WriteProgram("/usr/sbin/cibadmin", "[ $1 = --query ] || exit 105");
+        AssertFails(() => CibAdmin.Put(new CibValue("id", "text")), new Reply(105));
+        AssertFails(() => CibAdmin.Swap("id", "old", "new"), new Reply(105));
+        AssertFails(() => CibAdmin.Create(new CibValue("id", "text")), new Reply(105));
+    });
+
+    [Test]
+    public void the_version_is_only_raised_if_a_query_shows_it([Values(0, 105)] int modify) => WithTools(() =>
+    {
+        Shell.WriteProgram("/usr/sbin/cibadmin", $"[ $1 = --query ] && exit 105; exit {modify}");
+        AssertFails(CibWriter.BumpVersion, new Reply(modify));
     });
 
     [Test]
     public void a_change_of_the_token_counts_if_only_its_reply_was_lost() => WithTools(() =>
     {
-        var query = $"[ $1 != --query ] || {{ echo '{TokenInCib.Replace("free", s_held.Text)}'; exit; }}";
+        var held = TokenInCib.Replace("free", s_held.Text);
+        var query = $"case $* in --query*free*) exit 105 ;; --query*) exec echo '{held}' ;; esac";
         Shell.WriteProgram("/usr/sbin/cibadmin", $"{query}; mkdir /run/changed 2>/dev/null && exit 124; exit 105");
         Assert.That(new CibToken().Swap(Token.Free, s_held), Is.True);
     });
