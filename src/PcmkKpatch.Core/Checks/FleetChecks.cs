@@ -199,9 +199,9 @@ public static class DriftChecks
 }
 
 /// <summary>
-/// During an upgrade node by node, the cluster has several releases of Pacemaker. A DC only lets a node join whose
-/// feature set has the same major number, and no lower minor number. So if the last node of the oldest release
-/// crashes, it cannot return, because all others are newer.
+/// During an upgrade node by node, the cluster has several releases of Pacemaker. A node discards a CIB whose feature
+/// set is newer than its own, even if only in the third number: cib_perform_op() in lib/cib/cib_utils.c. So if the last
+/// node of the oldest release crashes, it cannot return, because all others are newer.
 /// </summary>
 public static class MixtureChecks
 {
@@ -226,18 +226,17 @@ public static class MixtureChecks
     }
 
     // Nodes before 2.1 do not publish a feature set. Newer ones report it for them as "<3.15.1".
-    private static Version? ReadFeatureSet(NodeView node) => Parse(node.FeatureSet?.TrimStart('<'), parts: 2);
+    private static Version? ReadFeatureSet(NodeView node) => Parse(node.FeatureSet?.TrimStart('<'));
 
     // "pacemaker 2.0.5 corosync 3.1.2"
     private static Version? ReadInstalled(NodeView node) =>
-        node[AttributeNames.Version].Split(' ') is ["pacemaker", var release, ..]
-            ? Parse(release, parts: 3)
-            : null;
+        node[AttributeNames.Version].Split(' ') is ["pacemaker", var release, ..] ? Parse(release) : null;
 
-    private static Version? Parse(string? text, int parts)
+    private static Version? Parse(string? text)
     {
-        var numbers = (text ?? "").Split('.', '-', '~', '+').Take(parts).ToList();
-        var isValid = numbers.Count == parts
+        const int Parts = 3;
+        var numbers = (text ?? "").Split('.', '-', '~', '+').Take(Parts).ToList();
+        var isValid = numbers.Count == Parts
             && numbers.TrueForAll(n => int.TryParse(n, NumberStyles.None, CultureInfo.InvariantCulture, out _));
         return isValid ? Version.Parse(string.Join('.', numbers)) : null;
     }

@@ -11,7 +11,9 @@ public sealed class MixtureChecksTests
     [TestCase("3.16.2", "3.16.2", "3.20.0", false, Description = "another one of its kind can be the DC")]
     [TestCase("3.20.0", "3.16.2", "3.16.2", false, Description = "a newer one may always join")]
     [TestCase("3.16.2", "3.16.2", "3.16.2", false)]
-    [TestCase("3.16.2", "3.16.3", "3.16.3", false, Description = "the third number does not matter")]
+    [TestCase("3.19.0", "3.19.6", "3.19.6", true, Description = "2.1.7 among 2.1.9")]
+    [TestCase("3.20.0", "3.20.1", "3.20.1", true, Description = "3.0.0 among 3.0.1")]
+    [TestCase("3.20.1", "3.20.0", "3.20.1", false)]
     [TestCase("3.9.0", "3.16.2", "3.16.2", true, Description = "numbers, not texts")]
     [TestCase("3.16.2", "3.20.0", null, false, Description = "one does not say")]
     [TestCase(null, "3.20.0", "3.20.0", false)]
@@ -52,7 +54,9 @@ public sealed class MixtureChecksTests
             MixtureChecks.Check("x", Of(With("a", "3.16.2"), With("b", "3.20.0"))), Is.Empty, "nothing is known of it");
     }
 
-
+    [Test]
+    public void the_third_number_also_counts_on_two_nodes() =>
+        MixtureChecks.Check("a", Of(With("a", "3.20.0"), With("b", "3.20.1"))).Expect("fleet.oldest-alone");
 
     private static ClusterView Of(params NodeView[] nodes) => Views.Cluster with { Nodes = nodes };
 
