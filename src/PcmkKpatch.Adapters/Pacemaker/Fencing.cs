@@ -65,6 +65,7 @@ internal static class Fencing
         {
             Node = node,
             Enabled = mon?.Fencing,
+            DisabledBy = cib is null ? [] : FenceConfig.FindDisabling(cib),
             Devices = devices is null || registered is null || able is null || cib is null
                 ? null
                 :
@@ -137,6 +138,10 @@ internal static class FenceConfig
         var mapped = (map ?? "").Split(s_separators).Select(pair => pair.Split([':', '='])[0]);
         return (list ?? "").Split(s_separators).Concat(mapped).Contains(node, StringComparer.OrdinalIgnoreCase);
     }
+
+    /// <summary>The names of the properties that turn fencing off.</summary>
+    public static string[] FindDisabling(Cib cib) =>
+        Array.FindAll(["fencing-enabled", "stonith-enabled"], name => AllOf(cib, name).Any(CibBoolean.IsFalse));
 
     /// <summary>Nodes fence themselves by their watchdogs (sbd). Null if the CIB does not tell.</summary>
     public static bool? HasWatchdog(Cib cib)

@@ -73,7 +73,7 @@ public static partial class Catalogue
     public static readonly IssueKind DrainLeftoverConstraint = new(
         "drain.leftover-constraint",
         "the constraint {constraint} is left over from moving or banning {resource}",
-        "pcs resource clear {resource}")
+        "crm_resource --clear --resource {resource}")
     { IsSettable = true, Level = GateLevel.Warn };
 
     public static readonly IssueKind DrainFailcount = new(

@@ -173,8 +173,13 @@ public static partial class Catalogue
     public static readonly IssueKind FencingDisabled = new(
         "fencing.disabled",
         "fencing is disabled: a node that hangs while loading the patch would not be isolated",
-        "configure a fence device, then run: pcs property set stonith-enabled=true")
+        HowToEnableFencing([]))
     { IsSettable = true };
+
+    /// <summary>For fencing.disabled, with the properties that turn fencing off.</summary>
+    public static string HowToEnableFencing(IEnumerable<string> properties) =>
+        "configure a fence device, then run: pcs property set "
+        + string.Join(' ', properties.DefaultIfEmpty("stonith-enabled").Select(name => $"{name}=true"));
 
     public static readonly IssueKind FencingNoDevice = new(
         "fencing.no-device",

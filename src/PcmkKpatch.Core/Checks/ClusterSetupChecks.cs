@@ -78,15 +78,17 @@ public static class ClusterSetupChecks
 
     private static Issue? CheckWatchdogWait(IReadOnlyDictionary<string, string> properties, TimeSpan watchdog)
     {
-        var text = properties.GetValueOrDefault("fencing-watchdog-timeout")
-            ?? properties.GetValueOrDefault("stonith-watchdog-timeout", "0");
+        // Since Pacemaker 3.0.2, the new name overrides the old one.
+        const string NewName = "fencing-watchdog-timeout";
+        var name = properties.ContainsKey(NewName) ? NewName : "stonith-watchdog-timeout";
+        var text = properties.GetValueOrDefault(name, "0");
         // A negative value means twice the timeout of sbd.
         if (text.TrimStart().StartsWith('-'))
             return null;
         if (TimeText.ParseDuration(text, TimeSpan.FromDays(1)) is not { } wait)
-            return Catalogue.SbdUnknown.With($"stonith-watchdog-timeout={text} is not a time");
+            return Catalogue.SbdUnknown.With($"{name}={text} is not a time");
         var needed = Math.Ceiling(2 * watchdog.TotalSeconds).ToString();
-        var command = $"pcs property set stonith-watchdog-timeout={needed}";
+        var command = $"pcs property set {name}={needed}";
         return wait > TimeSpan.Zero && wait < 2 * watchdog
             ? Catalogue.SbdStonithWatchdogTimeout.With(wait, watchdog, command)
             : null;

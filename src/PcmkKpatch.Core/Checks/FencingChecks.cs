@@ -16,7 +16,8 @@ public static class FencingChecks
             yield return Catalogue.FencingUnknown.With(view.Node, reason);
         if (view.Enabled == false)
         {
-            yield return Catalogue.FencingDisabled.With();
+            var remedy = Catalogue.HowToEnableFencing(view.DisabledBy);
+            yield return Catalogue.FencingDisabled.With() with { Remedy = remedy };
             yield break;
         }
 

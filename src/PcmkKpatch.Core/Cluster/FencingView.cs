@@ -9,6 +9,11 @@ public sealed record FencingView
     /// <summary>The cluster property stonith-enabled; null if it is not known.</summary>
     public required bool? Enabled { get; init; }
 
+    /// <summary>
+    /// The properties that turn fencing off. Since Pacemaker 3.0.2, fencing-enabled overrides stonith-enabled.
+    /// </summary>
+    public IReadOnlyList<string> DisabledBy { get; init; } = [];
+
     /// <summary>The fence devices; null if they are not known.</summary>
     public required IReadOnlyList<FenceDevice>? Devices { get; init; }
 

@@ -80,11 +80,12 @@ public sealed class ClusterSetupChecksTests
     }
 
     [Test]
-    public void the_commands_set_fitting_watchdog_timeouts()
+    public void the_commands_set_fitting_watchdog_timeouts(
+        [Values("stonith-watchdog-timeout", "fencing-watchdog-timeout")] string name)
     {
         var design = s_well with
         {
-            Config = Config(("have-watchdog", "true"), ("stonith-watchdog-timeout", "12")),
+            Config = Config(("have-watchdog", "true"), (name, "12")),
             TokenTimeout = Seconds(10),
             Watchdog = Seconds(8),
         };
@@ -95,7 +96,7 @@ public sealed class ClusterSetupChecksTests
             Does.StartWith("set SBD_WATCHDOG_TIMEOUT=12, or at least 35 if there is a quorum device. "));
         Assert.That(
             findings.The("sbd.stonith-watchdog-timeout").Command,
-            Is.EqualTo("pcs property set stonith-watchdog-timeout=16"));
+            Is.EqualTo($"pcs property set {name}=16"));
     }
 
     [Test]

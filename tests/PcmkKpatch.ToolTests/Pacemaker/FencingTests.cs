@@ -209,6 +209,28 @@ internal sealed class FencingTests
         Assert.That(CanFence("d", "n1"), Is.Null);
     }
 
+    [TestCase(null, "false", "stonith-enabled=true")]
+    [TestCase("false", null, "fencing-enabled=true")]
+    [TestCase("false", "true", "fencing-enabled=true")]
+    [TestCase("true", "no", "stonith-enabled=true")]
+    [TestCase("off", "false", "fencing-enabled=true stonith-enabled=true")]
+    public void the_remedy_for_disabled_fencing_names_what_is_set(string? newer, string? older, string remedy)
+    {
+        var document = _cib.Xml;
+        document.Descendants("nvpair").Where(pair => (string?)pair.Attribute("name") == "stonith-enabled").Remove();
+        document.Save(_cib.Path);
+        _cib.SetProperty("fencing-enabled", newer);
+        _cib.SetProperty("stonith-enabled", older);
+        var view = Fencing.Combine("n1", CrmMon.Ask(), [], [], Config(), NotAsked) with { Enabled = false };
+
+        var issue = FencingChecks.Check(view, default).Single(found => found.Id == "fencing.disabled");
+
+        Assert.That(issue.Remedy, Does.EndWith($"pcs property set {remedy}"));
+        foreach (var setting in remedy.Split(' '))
+            _cib.SetProperty(setting.Split('=')[0], "true");
+        Assert.That(CrmMon.Ask().Fencing, Is.True);
+    }
+
     [TestCase(null, "10", "unknown")]
     [TestCase("true", null, "no")]
     [TestCase("true", "0", "no")]
