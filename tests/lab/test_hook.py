@@ -29,6 +29,16 @@ echo 'Acquire::http::Proxy::127.0.0.1 "DIRECT";' >/etc/apt/apt.conf.d/lab
 systemctl enable --now lab-web.socket
 """
 
+# Two units that stop with corosync, one through the other, and a third one that does not run. None is enabled.
+DEPENDENTS = """set -e
+unit() { printf '[Unit]\\n%s\\n[Service]\\nExecStart=/bin/sleep infinity\\n' "$2" >/run/systemd/system/$1.service; }
+unit near Requires=corosync.service
+unit far BindsTo=near.service
+unit idle Requires=corosync.service
+systemctl daemon-reload
+systemctl start far
+"""
+
 
 @pytest.fixture(scope="module")
 def rollout():
@@ -85,6 +95,7 @@ def test_on_request_apt_upgrades_each_node_while_its_cluster_is_stopped(rollout)
     offer(lab, 1)
     for index in (1, 2):
         lab.on(index, "dpkg --install /srv/debs/app.deb && rm /var/log/app-inside")
+        lab.on(index, ["bash", "-c", DEPENDENTS])
     offer(lab, 2)
     rollout.change(hook="/usr/share/pcmk-kpatch/hooks/apt")
     boots, active = updates.boots(), rollout.active()
@@ -95,6 +106,8 @@ def test_on_request_apt_upgrades_each_node_while_its_cluster_is_stopped(rollout)
 
     assert versions(lab) == ["2 installed"] * 2 and updates.boots() == boots and rollout.active() == active
     assert [lab.on(index, ["cat", "/var/log/app-inside"]).stdout for index in (1, 2)] == ["", ""]
+    for index in (1, 2):
+        assert lab.on(index, "systemctl is-active near far idle").stdout.split() == ["active", "active", "inactive"]
     newest = max(json.loads(lab.on(2, ["pcmk-kpatch", "report", "--json"]).stdout)["rollouts"], key=lambda one: one["began"])
     assert [run["verdict"] for run in newest["runs"]] == ["maintained"] * 2 and lab.fences() == []
 

@@ -40,7 +40,11 @@ internal sealed class ClusterSoftware : IClusterSoftware
     public void BlockAndStop()
     {
         if (!IsBlocked())
+        {
+            DependentUnits.NoteRunning(s_units);
             Files.WriteDurably(Paths.Updating, "The cluster does not start on this node. See: pcmk-kpatch status\n"u8);
+        }
+
         Tool.Run("systemctl", ["stop", "--no-block", .. s_units]);
     }
 
@@ -54,7 +58,8 @@ internal sealed class ClusterSoftware : IClusterSoftware
     {
         Unblock();
         string[] device = SystemdUnits.Read(QuorumDevice).Enabled ? [QuorumDevice] : [];
-        Tool.Run("systemctl", ["start", "--no-block", .. s_units, .. device]);
+        Tool.Run("systemctl", ["start", "--no-block", .. s_units, .. device, .. DependentUnits.ReadNoted()]);
+        DependentUnits.Forget();
     }
 
     public void Explain(string text)
