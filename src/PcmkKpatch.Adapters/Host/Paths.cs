@@ -36,6 +36,9 @@ internal static class Paths
     /// <summary>The patches that this node had before its last run. If that fails, they return at boot.</summary>
     public const string Fallback = State + "/fallback";
 
+    /// <summary>An empty file for each patch that may be loaded at boot, also without kpatch.service.</summary>
+    public const string Persisted = State + "/persisted";
+
     /// <summary>Since when this node has its kernel, patches, cluster software and packages.</summary>
     public const string FirstSeen = State + "/first-seen";
 

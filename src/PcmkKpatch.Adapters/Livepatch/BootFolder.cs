@@ -1,8 +1,9 @@
 namespace PcmkKpatch.Livepatch;
 
 /// <summary>
-/// /var/lib/kpatch/KERNEL, from where kpatch.service loads every *.ko at boot. This does not use "kpatch install",
-/// because that copies in place: a full disk or a power cut would leave half a module there.
+/// /var/lib/kpatch/KERNEL, from where kpatch.service loads every *.ko at boot. Without that service, our own unit loads
+/// those that a run has enabled. This does not use "kpatch install", because that copies in place: a full disk or a
+/// power cut would leave half a module there.
 /// </summary>
 internal sealed class BootFolder : IBootStore
 {
@@ -23,13 +24,10 @@ internal sealed class BootFolder : IBootStore
     {
         var file = FileOf(module);
         var folder = Path.GetDirectoryName(file)!;
-        var state = ReadServiceState();
         try
         {
             return new BootView(
-                // An administrator who masked the service wants it to load nothing.
-                ServiceInstalled: state is not ("not-found" or "masked" or "masked-runtime"),
-                ServiceEnabled: state == "enabled",
+                IsEnabled: File.Exists(MarkOf(module)),
                 Modules: Directory.Exists(folder)
                     ? [.. Directory.EnumerateFiles(folder, "*.ko").Order(StringComparer.Ordinal)]
                     : [],
@@ -57,16 +55,17 @@ internal sealed class BootFolder : IBootStore
         }
     }
 
-    private static string ReadServiceState()
+    /// <summary>Every boot starts kpatch.service.</summary>
+    public static bool IsServiceEnabled()
     {
         string[] arguments = ["is-enabled", Service];
         var answer = Tool.TryRun("systemctl", arguments, s_deadline);
         if (answer.Output.Trim() is { Length: > 0 } state)
-            return state;
+            return state == "enabled";
         // Before systemd 253, only the error message says that there is no such unit. Without the unit's name, it can
         // also mean that systemd's socket is missing.
         return answer.Errors.Contains($"{Service}: No such file or directory", StringComparison.Ordinal)
-            ? "not-found"
+            ? false
             : throw Tool.Failed("systemctl", arguments, answer);
     }
 
@@ -113,14 +112,34 @@ internal sealed class BootFolder : IBootStore
         Files.Rename(StagedOf(module), FileOf(module));
     });
 
-    public string? Enable() => Attempt.Run(() =>
+    public string? Enable(PatchModule module) => Attempt.Run(() =>
     {
-        Tool.Run("systemctl", ["enable", Service], s_deadline);
-        // It also succeeds if the unit cannot be enabled, for example because it has no [Install] section.
-        var state = ReadServiceState();
-        if (state != "enabled")
-            throw new ToolFailedException($"systemctl enable {Service}", null, $"it is still {state}");
+        // That service still loads the patch after pcmk-kpatch was removed. If it stays disabled, our unit does it.
+        _ = FactReader.Try(() => Tool.TryRun("systemctl", ["enable", Service], s_deadline));
+        RootOnly.CreateFolder(Paths.State);
+        RootOnly.CreateFolder(Paths.Persisted);
+        Posix.SyncFolder(Paths.State);
+        Files.WriteDurably(MarkOf(module), []);
     });
+
+    // You may keep other patches in the same folder. And a file that others could have changed is never loaded.
+    public IReadOnlyList<PatchModule> FindLeftToUs(string release)
+    {
+        var folder = $"{Root}/{release}";
+        if ((IsServiceEnabled() && Tool.Find("kpatch") is not null) || !Directory.Exists(folder))
+            return [];
+        return
+        [
+            .. Directory.GetFiles(folder, "*.ko").Order(StringComparer.Ordinal)
+                .Where(file => RootOnly.Problem(file) is null).Select(SysKernel.Open).OfType<PatchChoice.Found>()
+                .Select(found => found.Module).Where(module => File.Exists(MarkOf(module)))
+                .DistinctBy(module => module.BuildId),
+        ];
+    }
+
+    // The build id comes from a module file, which may contain anything. Only hexadecimal digits go into the name.
+    private static string MarkOf(PatchModule module) =>
+        $"{Paths.Persisted}/build-{string.Concat(module.BuildId.Where(char.IsAsciiHexDigit).Take(64))}";
 
     private static string FileOf(PatchModule module) => $"{Root}/{module.Release}/{Path.GetFileName(module.Path)}";
 

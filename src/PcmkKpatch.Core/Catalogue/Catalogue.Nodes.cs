@@ -70,11 +70,6 @@ public static partial class Catalogue
         "kpatch.missing", "loader=kpatch, but the kpatch utility is not installed")
     { Command = "dnf install kpatch" };
 
-    public static readonly IssueKind KpatchNotInstalled = new(
-        "kpatch.not-installed",
-        "the kpatch utility is not installed: patches are loaded with insmod, and not at boot")
-    { Command = "dnf install kpatch", Severity = Severity.Note };
-
     public static readonly IssueKind KpatchVersion = new(
         "kpatch.version",
         "kpatch {version} is installed, but only {known} were tested",
@@ -86,15 +81,6 @@ public static partial class Catalogue
         "the version of the kpatch utility could not be read: {reason}",
         "see: kpatch version")
     { Severity = Severity.Warning };
-
-    public static readonly IssueKind KpatchServiceMasked = new(
-        "kpatch.service-masked", "kpatch.service is masked, so no patch is loaded at boot")
-    { Command = "systemctl unmask kpatch.service", Severity = Severity.Note };
-
-    public static readonly IssueKind KpatchServiceDisabled = new(
-        "kpatch.service-disabled",
-        "kpatch.service is disabled, so no patch is loaded at boot. The next successful run enables it")
-    { Command = "systemctl enable kpatch.service", Severity = Severity.Note };
 
     public static readonly IssueKind KpatchServiceStale = new(
         "kpatch.service-stale", "files of kpatch.service changed, and systemd has not read them yet")

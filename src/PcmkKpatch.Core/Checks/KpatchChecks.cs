@@ -55,7 +55,7 @@ public static class KpatchChecks
     public static IEnumerable<Issue> Check(KpatchView view, Policy policy) =>
     [
         .. CheckUtility(view.Utility, policy.Loader),
-        .. CheckService(view.Service, policy.Persist),
+        .. CheckService(view.Service),
         .. CheckUpdates(view.Triggers, view.InUpdates),
     ];
 
@@ -65,9 +65,9 @@ public static class KpatchChecks
             yield break;
         if (!utility.IsKnown(out var version, out var unknown))
             yield return Catalogue.KpatchUnknown.With(unknown);
-        else if (version is null)
-            yield return loader == Loader.Kpatch ? Catalogue.KpatchMissing.With() : Catalogue.KpatchNotInstalled.With();
-        else if (!IsKnownVersion(version))
+        else if (version is null && loader == Loader.Kpatch)
+            yield return Catalogue.KpatchMissing.With();
+        else if (version is not null && !IsKnownVersion(version))
             yield return Catalogue.KpatchVersion.With(version, $"0.9.{FirstKnown} to 0.9.{LastKnown}");
     }
 
@@ -75,7 +75,7 @@ public static class KpatchChecks
         && int.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && number is >= FirstKnown and <= LastKnown;
 
-    private static IEnumerable<Issue> CheckService(Fact<UnitView> service, Persist persist)
+    private static IEnumerable<Issue> CheckService(Fact<UnitView> service)
     {
         if (!service.IsKnown(out var unit, out var unknown))
         {
@@ -83,12 +83,8 @@ public static class KpatchChecks
             yield break;
         }
 
-        if (unit.Masked && persist == Persist.Auto)
-            yield return Catalogue.KpatchServiceMasked.With();
         if (!unit.Installed)
             yield break;
-        if (!unit.Enabled && persist == Persist.Auto)
-            yield return Catalogue.KpatchServiceDisabled.With();
         if (unit.Stale)
             yield return Catalogue.KpatchServiceStale.With();
         else if (!unit.DropIns.Any(file => file.EndsWith("/" + DropIn, StringComparison.Ordinal)))

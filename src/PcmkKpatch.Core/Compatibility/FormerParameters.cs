@@ -62,7 +62,7 @@ public static class FormerParameters
         ("drain", "health") => ("standby", "it means standby, so resources with allow-unhealthy-nodes move too"),
         // Not "reboot": you did not allow one.
         ("rollback", "unload") => ("none", "it means none, so an unhealthy node is parked with its patch"),
-        ("persist", "yes") => ("auto", "it means auto, so a node without kpatch.service is patched until its reboot"),
+        ("persist", "yes") => ("auto", "it means auto, and kpatch.service is not needed any more"),
         ("order", "fewest") => ("", "the nodes go in the order that interrupts services as rarely as possible"),
         _ => (null, ""),
     };

@@ -104,8 +104,8 @@ public static class Parameters
 
     private static readonly Parameter s_persist = DeclareChoice(
         "persist", s_persists, "whether the patch is loaded at boot",
-        "Whether the patch is loaded at boot from then on. If so, it is copied to /var/lib/kpatch, and "
-        + "kpatch.service loads it from there. \"auto\": if kpatch.service is installed. \"no\": never; after a "
+        "Whether the patch is loaded at boot from then on. \"auto\": it is copied to /var/lib/kpatch, and "
+        + "kpatch.service or pcmk-kpatch-restore.service loads it from there. \"no\": never; after a "
         + "reboot a new run loads the patch again.");
 
     private static readonly Parameter s_reboot = DeclareChoice(

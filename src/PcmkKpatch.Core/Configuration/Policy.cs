@@ -169,10 +169,10 @@ public enum Rollback
     Reboot,
 }
 
-/// <summary>Whether kpatch.service loads the patch at boot.</summary>
+/// <summary>Whether the patch is loaded at boot.</summary>
 public enum Persist
 {
-    /// <summary>If kpatch.service is installed.</summary>
+    /// <summary>After its run has succeeded.</summary>
     Auto,
 
     /// <summary>Never. A new run loads the patch after each boot.</summary>

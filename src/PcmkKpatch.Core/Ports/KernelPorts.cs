@@ -65,8 +65,8 @@ public interface IPackages
 }
 
 /// <summary>
-/// What kpatch.service loads at boot: every module in /var/lib/kpatch/KERNEL. A change is on the disk when the call
-/// returns. It does not throw, but returns what went wrong, or null.
+/// What is loaded at boot: the modules in /var/lib/kpatch/KERNEL. A change is on the disk when the call returns. It
+/// does not throw, but returns what went wrong, or null.
 /// </summary>
 public interface IBootStore
 {
@@ -98,18 +98,21 @@ public interface IBootStore
     /// <summary>Gives the copy its final name, in one atomic step.</summary>
     string? Commit(PatchModule module);
 
-    /// <summary>Enables kpatch.service.</summary>
-    string? Enable();
+    /// <summary>Notes that this build may be loaded at boot, and enables kpatch.service if there is one.</summary>
+    string? Enable(PatchModule module);
+
+    /// <summary>
+    /// The modules for that kernel that were enabled. Empty if kpatch.service loads them, whether it succeeds or not.
+    /// </summary>
+    IReadOnlyList<PatchModule> FindLeftToUs(string release);
 }
 
 /// <summary>What would be loaded at boot, from the view of one module.</summary>
-/// <param name="ServiceInstalled">kpatch.service exists.</param>
-/// <param name="ServiceEnabled">systemd starts it at boot.</param>
-/// <param name="Modules">The paths of all modules that it would load.</param>
+/// <param name="IsEnabled">This build may be loaded at boot.</param>
+/// <param name="Modules">The paths of all modules that would be loaded.</param>
 /// <param name="Staged">A complete copy of this module waits for its final name.</param>
 /// <param name="HasModule">This module is among them, byte for byte.</param>
-public sealed record BootView(
-    bool ServiceInstalled, bool ServiceEnabled, IReadOnlyList<string> Modules, bool Staged, bool HasModule);
+public sealed record BootView(bool IsEnabled, IReadOnlyList<string> Modules, bool Staged, bool HasModule);
 
 /// <summary>What this node's kernel locks together with other nodes (DLM).</summary>
 public interface ILockspaces

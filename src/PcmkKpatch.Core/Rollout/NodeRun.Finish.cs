@@ -72,8 +72,6 @@ public sealed partial class NodeRun
             return GoToNext(run);
         var module = FindFile(run);
         var boot = ports.Boot.Read(module);
-        if (!boot.ServiceInstalled)
-            return GoToNext(run);
         var kernel = ports.Kernel.Read();
         var replaced = FindReplacedPatches(run, boot, kernel);
         // A patch without an order may stay if it is in force, too. A newer one would be covered by this one.
@@ -85,7 +83,7 @@ public sealed partial class NodeRun
             return Fail(run, Verdict.NotPersisted, reason);
         }
 
-        if (boot.HasModule && replaced.Count == 0 && boot.ServiceEnabled)
+        if (boot.HasModule && replaced.Count == 0 && boot.IsEnabled)
             return GoToNext(run);
         string? Remove(string path) =>
             WasReplacedInKernel(path, run, kernel) ? ports.Boot.Remove(path) : ports.Boot.SetAside(path);
@@ -122,11 +120,11 @@ public sealed partial class NodeRun
     private string? ReplaceAtBoot(
         PatchModule module, BootView boot, List<string> replaced, Func<string, string?> remove)
     {
+        if (!boot.IsEnabled && ports.Boot.Enable(module) is { } notEnabled)
+            return notEnabled;
         if (replaced.Select(remove).FirstOrDefault(failure => failure is not null) is { } notRemoved)
             return notRemoved;
-        if (!boot.HasModule && ports.Boot.Commit(module) is { } notRenamed)
-            return notRenamed;
-        return boot.ServiceEnabled ? null : ports.Boot.Enable();
+        return boot.HasModule ? null : ports.Boot.Commit(module);
     }
 
     // The end of every run, successful or not: the token becomes free, or the rollout is halted.

@@ -57,8 +57,32 @@ public sealed class PatchKeeper(NodePorts ports)
     });
 
     /// <summary>
-    /// At boot, after kpatch.service and before the cluster starts: loads the patches that the node had before a run
-    /// that failed. It never replaces a patch in force, and it only tries once.
+    /// At boot, if kpatch.service is missing or disabled: loads the patches that a run has persisted. Like that
+    /// service, it loads nothing while a patch is on probation (law 7). If a load fails, that patch is due again.
+    /// </summary>
+    /// <param name="sleep">Waits for that time.</param>
+    /// <returns>What it has done, for the log. It does not throw, so that <see cref="RestoreAtBoot"/> follows.</returns>
+    public IReadOnlyList<string> LoadPersisted(Action<TimeSpan> sleep)
+    {
+        List<string> done = [];
+        var failure = Failures.Catch(() =>
+        {
+            var kernel = ports.Kernel.Read();
+            if (kernel.Patches.Count > 0 || ports.Probation.Read() is not null)
+                return;
+            List<string> bad = [.. ports.Probation.ReadQuarantined(), .. ports.Holds.ReadLastKnownQuarantines()];
+            foreach (var module in ports.Boot.FindLeftToUs(kernel.Release).Where(one => !bad.Contains(one.BuildId)))
+            {
+                var why = Load(module, Loader.Kernel, Parameters.Defaults.TransitionTimeout, sleep);
+                done.Add(why is null ? $"{module.Name} is in force again" : $"{module.Name} was not loaded: {why}");
+            }
+        });
+        return failure is null ? done : [.. done, $"the patch for this boot was not loaded: {failure}"];
+    }
+
+    /// <summary>
+    /// At boot, after that and before the cluster starts: loads the patches that the node had before a run that failed.
+    /// It never replaces a patch in force, and it only tries once.
     /// </summary>
     /// <param name="sleep">Waits for that time.</param>
     /// <returns>What it has done, for the log. Null if there was nothing to do.</returns>
@@ -117,19 +141,22 @@ public sealed class PatchKeeper(NodePorts ports)
             return Failure(why);
         }
 
-        // If kpatch.service cannot take over, each boot has to come here.
+        // If they cannot be persisted again, each boot has to come here.
         var isAtBoot = Fact.Try(() => HandOver(patches)).IsKnown(out var isDone, out _) && isDone;
         ports.Copies.WriteFallback(fallback with { State = isAtBoot ? FallbackState.Restored : FallbackState.Needed });
         return $"{names} is in force again, as before the last run";
     }
 
+    private string? Load(FormerPatch patch, Fallback fallback, Action<TimeSpan> sleep) =>
+        ports.Copies.Find(patch.BuildId) is { } module
+            ? Load(module, fallback.Loader, fallback.TransitionTimeout, sleep)
+            : "its file was gone before pcmk-kpatch could copy it";
+
     // Null if the patch is in force, otherwise why not.
-    private string? Load(FormerPatch patch, Fallback fallback, Action<TimeSpan> sleep)
+    private string? Load(PatchModule module, Loader loader, TimeSpan limit, Action<TimeSpan> sleep)
     {
-        if (ports.Copies.Find(patch.BuildId) is not { } module)
-            return "its file was gone before pcmk-kpatch could copy it";
-        var answer = ports.Kernel.Load(module, fallback.Loader);
-        var loaded = WaitForTransition(module.Name, fallback, sleep);
+        var answer = ports.Kernel.Load(module, loader);
+        var loaded = WaitForTransition(module.Name, limit, sleep);
         if (loaded is { InForce: true })
             return null;
         var why = answer.Words.Length > 0
@@ -137,7 +164,7 @@ public sealed class PatchKeeper(NodePorts ports)
             : "its patch transition did not end, or the kernel does not have it";
         if (loaded is { Enabled: true })
             ports.Kernel.Disable(module.Name);
-        if (WaitForTransition(module.Name, fallback, sleep) is not null)
+        if (WaitForTransition(module.Name, limit, sleep) is not null)
             return $"{why}. It could not be reversed: reboot this node";
         // A module that is left over would prevent the next run.
         if (ports.Kernel.Read().Modules.Contains(module.Name))
@@ -146,18 +173,18 @@ public sealed class PatchKeeper(NodePorts ports)
     }
 
     // Returns the patch as it is then. Null if the kernel does not have it.
-    private LivePatch? WaitForTransition(string name, Fallback fallback, Action<TimeSpan> sleep)
+    private LivePatch? WaitForTransition(string name, TimeSpan limit, Action<TimeSpan> sleep)
     {
         for (var waited = TimeSpan.Zero; ; waited += s_poll)
         {
             var patch = ports.Kernel.Read().Patch(name);
-            if (patch is null or { InForce: true } || waited >= fallback.TransitionTimeout)
+            if (patch is null or { InForce: true } || waited >= limit)
                 return patch;
             sleep(s_poll);
         }
     }
 
-    // From the next boot on, kpatch.service loads them again. So "kpatch uninstall" works as always.
+    // From the next boot on, they are loaded like any persisted patch. So "kpatch uninstall" works as always.
     private bool HandOver(List<FormerPatch> patches)
     {
         if (ports.Probation.Read() is { } crashed && ports.Boot.RemoveBuilds([crashed.BuildId]) is not null)
@@ -167,9 +194,9 @@ public sealed class PatchKeeper(NodePorts ports)
         return modules.TrueForAll(module =>
         {
             var boot = ports.Boot.Read(module);
-            return boot.ServiceInstalled && boot.Modules.All(path => names.Contains(Path.GetFileName(path)))
+            return boot.Modules.All(path => names.Contains(Path.GetFileName(path)))
                 && (boot.HasModule || (ports.Boot.Stage(module) ?? ports.Boot.Commit(module)) is null)
-                && (boot.ServiceEnabled || ports.Boot.Enable() is null);
+                && (boot.IsEnabled || ports.Boot.Enable(module) is null);
         });
     }
 }

@@ -88,9 +88,7 @@ internal static class CheckText
         return text.ToString();
     }
 
-    // The first run enables kpatch.service itself.
-    private static bool NeedsAction(Issue finding) => finding.Severity != Severity.Note
-        || (finding.Command is not null && finding.Id != Catalogue.KpatchServiceDisabled.Id);
+    private static bool NeedsAction(Issue finding) => finding.Severity != Severity.Note || finding.Command is not null;
 
     private static string DescribeAge(NodeCheck node)
     {

@@ -33,7 +33,7 @@ public sealed class KpatchChecksTests
         Check(s_well with { Utility = Fact.Known<string?>(version) }).Expect(known ? null : "warning kpatch.version");
 
     [TestCase(Loader.Kpatch, "error kpatch.missing")]
-    [TestCase(Loader.Auto, "note kpatch.not-installed")]
+    [TestCase(Loader.Auto, null)]
     [TestCase(Loader.Kernel, null)]
     public void a_missing_utility_matters_if_the_loader_needs_it(Loader loader, string? expected)
     {
@@ -48,15 +48,12 @@ public sealed class KpatchChecksTests
     public void a_missing_service_is_accepted() =>
         Check(With(s_unit with { Installed = false, Enabled = false, DropIns = [] })).Expect();
 
-    [TestCase(Persist.Auto, "note kpatch.service-masked")]
-    [TestCase(Persist.No, null)]
-    public void a_masked_service_loads_nothing(Persist persist, string? expected) =>
-        Check(With(s_unit with { Installed = false, Masked = true }), persist).Expect(expected);
-
-    [TestCase(Persist.Auto, "note kpatch.service-disabled")]
-    [TestCase(Persist.No, null)]
-    public void a_disabled_service_is_reported_if_persist_needs_it(Persist persist, string? expected) =>
-        Check(With(s_unit with { Enabled = false }), persist).Expect(expected);
+    [Test]
+    public void a_masked_or_disabled_service_is_accepted()
+    {
+        Check(With(s_unit with { Installed = false, Masked = true })).Expect();
+        Check(With(s_unit with { Enabled = false })).Expect();
+    }
 
     [Test]
     public void without_our_drop_in_a_bad_patch_would_be_loaded_at_boot()
@@ -114,6 +111,6 @@ public sealed class KpatchChecksTests
 
     private static KpatchView With(UnitView unit) => s_well with { Service = Fact.Known(unit) };
 
-    private static List<Issue> Check(KpatchView view, Persist persist = Persist.Auto) =>
-        [.. KpatchChecks.Check(view, Parameters.Defaults with { Persist = persist })];
+    private static List<Issue> Check(KpatchView view) =>
+        [.. KpatchChecks.Check(view, Parameters.Defaults)];
 }

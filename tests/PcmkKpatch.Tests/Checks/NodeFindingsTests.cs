@@ -31,7 +31,7 @@ public sealed class NodeFindingsTests
     [Test]
     public void a_long_list_keeps_the_most_severe_issues()
     {
-        var notes = Enumerable.Range(0, 50).Select(_ => Catalogue.KpatchNotInstalled.With());
+        var notes = Enumerable.Range(0, 50).Select(_ => Catalogue.AgentDisabled.With("kpatch"));
         var text = new NodeFindings(s_night, [.. notes, Catalogue.KpatchMissing.With()]).Text;
 
         Assert.That(text, Has.Length.LessThan(20_000));

@@ -41,7 +41,10 @@ internal sealed partial class SimPorts
         return null;
     });
 
-    string? IBootStore.Enable() => Words("Boot.Enable", node.Disk.Boot.Enable);
+    string? IBootStore.Enable(PatchModule module) => Words("Boot.Enable", () => node.Disk.Boot.Enable(module));
+
+    IReadOnlyList<PatchModule> IBootStore.FindLeftToUs(string release) =>
+        Call("Boot.FindLeftToUs", () => node.Disk.Boot.FindLeftToUs(release));
 
     PatchProbation? IProbationStore.Read() => Call("Probation.Read", () => node.Disk.Probation);
 

@@ -9,7 +9,7 @@ public enum BootStep
     Enable,
 }
 
-/// <summary>Which kernel the boot loader starts, and which patches kpatch.service loads at boot.</summary>
+/// <summary>Which kernel the boot loader starts, and which patches are loaded at boot.</summary>
 internal sealed class SimBoot
 {
     private readonly List<PatchModule> _quarantined = [];
@@ -20,7 +20,11 @@ internal sealed class SimBoot
     /// <summary>Some modules were renamed, because they have crashed a node.</summary>
     public bool HasQuarantined => _quarantined.Count > 0;
 
+    /// <summary>kpatch.service is enabled.</summary>
     public bool Enabled { get; set; }
+
+    /// <summary>The builds that our own unit may load.</summary>
+    public HashSet<string> Persisted { get; } = [];
 
     public bool ServiceInstalled { get; set; } = true;
 
@@ -65,8 +69,7 @@ internal sealed class SimBoot
 
     public BootView Read(PatchModule module) =>
         new(
-            ServiceInstalled,
-            Enabled,
+            Persisted.Contains(module.BuildId),
             [.. Modules.Where(m => m.Release == module.Release).Select(m => m.Path)],
             Staged: _staged?.BuildId == module.BuildId,
             HasModule: Modules.Exists(m => m.BuildId == module.BuildId));
@@ -101,7 +104,14 @@ internal sealed class SimBoot
         _staged = null;
     });
 
-    public string? Enable() => Try(BootStep.Enable, () => Enabled = true);
+    public string? Enable(PatchModule module) => Try(BootStep.Enable, () =>
+    {
+        Enabled = ServiceInstalled;
+        Persisted.Add(module.BuildId);
+    });
+
+    public IReadOnlyList<PatchModule> FindLeftToUs(string release) =>
+        [.. Modules.Where(m => !Enabled && m.Release == release && Persisted.Contains(m.BuildId))];
 
     private string? Try(BootStep step, Action effect)
     {

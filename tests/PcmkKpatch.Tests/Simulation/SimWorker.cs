@@ -55,14 +55,17 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
         Wake(Life, Timing.Tick);
     }
 
-    /// <summary>"pcmk-kpatch restore-patch", in a unit of its own that only starts if there is a fallback.</summary>
+    /// <summary>"pcmk-kpatch restore-patch", in a unit of its own that only starts if it may have work.</summary>
     public void RestorePatch()
     {
-        if (node.Disk.Fallback is null)
+        if (node.Disk is { Fallback: null, Boot.Persisted.Count: 0 })
             return;
         try
         {
-            var result = new PatchKeeper(Ports).RestoreAtBoot(world.RunDuringCall);
+            var keeper = new PatchKeeper(Ports);
+            foreach (var line in keeper.LoadPersisted(world.RunDuringCall))
+                world.Trace.Note(world.Now, node.Name, "at boot:", line);
+            var result = keeper.RestoreAtBoot(world.RunDuringCall);
             world.Trace.Note(world.Now, node.Name, "at boot:", result);
         }
         catch (Exception e) when (e is ToolFailedException or WorkerKilledException or NodePoweredOffException)

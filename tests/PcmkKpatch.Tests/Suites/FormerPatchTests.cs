@@ -111,7 +111,7 @@ public sealed class FormerPatchTests
     public void without_kpatch_service_each_boot_restores_the_patch([Values] bool isDiskFull)
     {
         var story = WithSecondPatch(LoadOutcome.PanicInLoad);
-        story.A.Disk.Boot.ServiceInstalled = isDiskFull;
+        (story.A.Disk.Boot.ServiceInstalled, story.A.Disk.Boot.Enabled) = (isDiskFull, isDiskFull);
         story.A.FailingTool = isDiskFull ? ("Boot.RemoveBuilds", story.World.Now + TimeSpan.FromSeconds(60)) : null;
 
         UntilBack(story).UntilEnded().A.Reboot();

@@ -106,7 +106,9 @@ internal class ForwardingBootStore(IBootStore inner) : IBootStore
 
     public virtual string? Commit(PatchModule module) => inner.Commit(module);
 
-    public virtual string? Enable() => inner.Enable();
+    public virtual string? Enable(PatchModule module) => inner.Enable(module);
+
+    public IReadOnlyList<PatchModule> FindLeftToUs(string release) => inner.FindLeftToUs(release);
 }
 
 internal class ForwardingCopies(IPatchCopies inner) : IPatchCopies

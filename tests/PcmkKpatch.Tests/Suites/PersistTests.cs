@@ -77,12 +77,8 @@ public sealed class PersistTests
             Assert.That(story.A.Disk.Last?.Verdict, Is.EqualTo(Verdict.NotPersisted));
             Assert.That(story.A.Disk.Last?.Reason, Does.Contain("No space left on device"));
             Assert.That(story.A.PatchIsDue(), Is.False);
-            Assert.That(story.A.Disk.Boot.Modules, Is.EqualTo(step switch
-            {
-                BootStep.Stage or BootStep.Remove => [SimDisk.Patch(0)],
-                BootStep.Commit => [],
-                _ => new[] { story.A.Disk.Installed! },
-            }));
+            PatchModule[] left = step == BootStep.Commit ? [] : [SimDisk.Patch(0)];
+            Assert.That(story.A.Disk.Boot.Modules, Is.EqualTo(left));
             Assert.That(story.Token.State, Is.EqualTo(TokenState.Halted));
         }
     }
@@ -96,18 +92,6 @@ public sealed class PersistTests
         story.UntilEnded();
 
         story.ExpectEnd(Verdict.LoadRefused, TokenState.Halted);
-        Assert.That(story.A.Disk.Boot.Modules, Is.Empty);
-    }
-
-    [Test]
-    public void with_persist_auto_a_missing_kpatch_service_is_accepted()
-    {
-        var story = new Story(Timing.Policy with { Persist = Persist.Auto });
-        story.World.Nodes.ForEach(node => node.Disk.Boot.ServiceInstalled = false);
-
-        story.UntilEnded();
-
-        Assert.That(story.A.Disk.Last?.Verdict, Is.EqualTo(Verdict.Patched));
         Assert.That(story.A.Disk.Boot.Modules, Is.Empty);
     }
 

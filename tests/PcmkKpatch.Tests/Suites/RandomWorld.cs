@@ -65,6 +65,8 @@ internal static class RandomWorld
             world.Admin.RequireTicket("vip");
         if (more.Next(2) == 0)
             world.Nodes.ForEach(node => DrawFormerPatch(node, more));
+        if (seed % 5 == 0)
+            world.Nodes.ForEach(node => (node.Disk.Boot.ServiceInstalled, node.Disk.Boot.Enabled) = (false, false));
         if (more.Next(4) == 0 && world.Nodes.Count < 32)
             DrawUpdate(world, more);
         return world;

@@ -54,6 +54,7 @@ internal static partial class ManualPage
         At boot, it starts only if a reboot interrupted a run or the probation of a patch.
         .TP
         .I @unitdir@/pcmk-kpatch-restore.service
+        It loads the persisted patch if kpatch.service is missing or disabled.
         After a run that failed, it loads the patch that this node had before.
         It runs at boot, before the cluster starts.
         .TP

@@ -169,42 +169,30 @@ public sealed class BootFolderTests
     });
 
     [Test]
-    public void a_service_that_cannot_be_enabled_is_reported() => OnANode(module =>
+    public void a_patch_is_enabled_without_the_service([Values] bool isMasked) => OnANode(module =>
     {
-        File.WriteAllText(
-            "/etc/systemd/system/kpatch.service",
-            "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n");
-        const string wants = "/etc/systemd/system/multi-user.target.wants";
-        if (Directory.Exists(wants))
-            Directory.Delete(wants, recursive: true);
-        File.WriteAllText(wants, "a file in the way");
+        if (isMasked)
+            File.CreateSymbolicLink("/etc/systemd/system/kpatch.service", "/dev/null");
+        Assert.That(_boot.Read(module).IsEnabled, Is.False);
 
-        Assert.That(_boot.Enable(), Does.Contain("systemctl enable kpatch.service"));
+        Assert.That(_boot.Enable(module), Is.Null);
 
-        Assert.That(_boot.Read(module).ServiceEnabled, Is.False);
+        Assert.That((_boot.Read(module).IsEnabled, BootFolder.IsServiceEnabled()), Is.EqualTo((true, false)));
+        Assert.That(_boot.Read(module with { BuildId = "ef" }).IsEnabled, Is.False);
     });
 
     [Test]
-    public void a_missing_service_and_a_disabled_one_differ_and_enabling_is_permanent() => OnANode(module =>
+    public void the_service_is_enabled_for_good_if_there_is_one() => OnANode(module =>
     {
-        Assert.That(_boot.Read(module), Has.Property("ServiceInstalled").False.And.Property("ServiceEnabled").False);
         File.WriteAllText(
             "/etc/systemd/system/kpatch.service",
             "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n");
-        Assert.That(_boot.Read(module), Has.Property("ServiceInstalled").True.And.Property("ServiceEnabled").False);
+        Assert.That(BootFolder.IsServiceEnabled(), Is.False);
 
-        _boot.Enable();
+        _boot.Enable(module);
 
-        Assert.That(_boot.Read(module), Has.Property("ServiceInstalled").True.And.Property("ServiceEnabled").True);
+        Assert.That(BootFolder.IsServiceEnabled(), Is.True);
         Assert.That(File.Exists("/etc/systemd/system/multi-user.target.wants/kpatch.service"), Is.True);
-    });
-
-    [Test]
-    public void a_masked_service_counts_as_missing() => OnANode(module =>
-    {
-        File.CreateSymbolicLink("/etc/systemd/system/kpatch.service", "/dev/null");
-
-        Assert.That(_boot.Read(module).ServiceInstalled, Is.False);
     });
 
     private static void OnANode(Action<PatchModule> test) => MountNamespace.Run(() =>

@@ -97,7 +97,8 @@ internal sealed partial class CheckTests : IDisposable
     public void check_reports_what_the_other_nodes_found_in_themselves()
     {
         static string Found(params Issue[] issues) => new NodeFindings(DateTimeOffset.UtcNow, issues).Text;
-        var (disk, kpatch) = (Catalogue.DiskSpace.With(12, "/var", 64), Catalogue.KpatchNotInstalled.With());
+        var disk = Catalogue.DiskSpace.With(12, "/var", 64);
+        var kpatch = Catalogue.KpatchMissing.With() with { Severity = Severity.Note };
         _box.Tool(
             "attrd_updater",
             $"""
@@ -109,7 +110,7 @@ internal sealed partial class CheckTests : IDisposable
         Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
         Assert.That(
             answer.Output,
-            Does.Contain("Warning  n2: ").And.Contain("Note     n2, n3: the kpatch utility")
+            Does.Contain("Warning  n2: ").And.Contain("Note     n2, n3: loader=kpatch")
                 .And.Not.Contain("Next "));
     }
 

@@ -13,7 +13,6 @@ internal sealed partial class ToolContractTests
     private static readonly Reply s_noBus = new(1, "", $"Failed to connect to bus: {NoFile}");
     private static readonly Reply s_systemdHangs = new(1, "", "Failed to get properties: Connection timed out\n");
     private static readonly Reply s_chroot = new(0, "", "Running in chroot, ignoring command\n");
-    private static readonly PatchModule s_module = new("/none/kpatch-1.ko", "kpatch_1", "abcd", "5.14.0-1", true);
 
     [TestCase("enabled", true)]
     [TestCase("enabled-runtime", false)]
@@ -32,12 +31,9 @@ internal sealed partial class ToolContractTests
         var unit = SystemdUnits.Read("a.service");
         Assert.That((unit.Installed, unit.Masked, unit.Enabled), Is.EqualTo((true, false, isEnabled)));
 
-        // "is-enabled" exits with 0 or 1. "enable" exits with 0 even if the unit has no [Install] section.
+        // "is-enabled" exits with 0 or 1.
         Install("systemctl", new Reply(0, $"{state}\n"));
-        var boot = new BootFolder().Read(s_module);
-        Assert.That((boot.ServiceInstalled, boot.ServiceEnabled), Is.EqualTo((true, isEnabled)));
-        var isNowEnabled = new BootFolder().Enable() is null;
-        Assert.That(isNowEnabled, Is.EqualTo(isEnabled));
+        Assert.That(BootFolder.IsServiceEnabled(), Is.EqualTo(isEnabled));
     });
 
     private static IEnumerable<TestCaseData> StatesAtBoot =>
@@ -101,9 +97,9 @@ internal sealed partial class ToolContractTests
     {
         Install("systemctl", reply);
         if (isMissing is null)
-            AssertFails(() => new BootFolder().Read(s_module), reply);
+            AssertFails(() => BootFolder.IsServiceEnabled(), reply);
         else
-            Assert.That(new BootFolder().Read(s_module).ServiceInstalled, Is.False);
+            Assert.That(BootFolder.IsServiceEnabled(), Is.False);
     });
 
     // The states of pacemaker.service and pacemaker_remote.service. A unit that is not installed is inactive.
@@ -287,6 +283,5 @@ internal sealed partial class ToolContractTests
         Install("systemctl", refusal);
         AssertFails(() => WorkerUnit.Start("root"), refusal);
         AssertFails(new ThisHost(() => "n1").Reboot, refusal);
-        Assert.That(new BootFolder().Enable(), Does.Contain(error));
     });
 }
