@@ -26,6 +26,7 @@ internal sealed class Services
             new LineLoggerProvider(LineLoggerProvider.ToProgress),
         ]);
         var log = loggers.CreateLogger("pcmk-kpatch");
+        ProgramOutputFile.IsWritten = true;
         // Before the worker publishes its quarantines. If this fails, its first step tries again, and reports why.
         _ = Attempt.Run(() => FirstReleaseFiles.Adopt(Host));
         var packages = new Packages(log, Uptime);

@@ -5,7 +5,8 @@ namespace PcmkKpatch.Host;
 
 /// <summary>
 /// A program that the administrator wrote. A parameter names it, so its path is in the CIB. It runs as root only if
-/// nobody but root can change it, without a shell, and in the environment of our tools.
+/// nobody but root can change it, without a shell, and in the environment of our tools. No answer has its output:
+/// that only goes to the <see cref="ProgramOutputFile"/>.
 /// </summary>
 internal static class AdminProgram
 {
@@ -17,25 +18,16 @@ internal static class AdminProgram
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(60);
 
     /// <summary>Runs a check, for at most a minute. Does not throw.</summary>
-    /// <returns>Null if it exits with 0 or had to end; otherwise its last line, or why it did not run.</returns>
+    /// <returns>Null if it exits with 0 or had to end; otherwise how it has ended, or why it did not run.</returns>
     public static string? Check(
         string path, IReadOnlyDictionary<string, string>? environment = null, Func<bool>? mustEnd = null)
     {
         if (RootOnly.Problem(path) is { } problem)
             return $"not run: {problem}";
-        string failure;
-        try
-        {
-            var answer = Tool.TryRun(path, [], s_deadline, environment, mustEnd);
-            if (answer.ExitCode == 0)
-                return null;
-            failure = Describe(answer);
-        }
-        catch (ToolFailedException e)
-        {
-            failure = e.Message;
-        }
-
+        var (failure, line) = Run(path, [], s_deadline, environment, mustEnd);
+        if (failure is null)
+            return null;
+        _ = ProgramOutputFile.Keep(path, failure, line);
         // The kernel only says "No such file or directory" or "Exec format error".
         return FindProblem(path, isForShell: false) is { } cause ? $"not run: {cause}" : failure;
     }
@@ -45,15 +37,8 @@ internal static class AdminProgram
     {
         if (FindWhyNoHook(call.Program) is { } problem)
             return new($"not run: {problem}");
-        try
-        {
-            var answer = Tool.TryRun(call.Program, [call.Argument], limit, call.Variables, mustEnd);
-            return new(answer.ExitCode == 0 ? null : $"exit code {answer.ExitCode}", DescribeOutput(answer));
-        }
-        catch (ToolFailedException e)
-        {
-            return new(e.Reason, PlainText.Clean(e.LastLine, 2 * LongestOfTwoLines));
-        }
+        var (failure, line) = Run(call.Program, [call.Argument], limit, call.Variables, mustEnd);
+        return new(ProgramOutputFile.Keep(call.ToString(), failure, line));
     }
 
     /// <summary>Null if this node can and may start it.</summary>
@@ -112,9 +97,20 @@ internal static class AdminProgram
         return Encoding.UTF8.GetString(head, 0, length).Split('\n')[0];
     }
 
-    private static string Describe(ToolAnswer answer) => DescribeOutput(answer) is { Length: > 0 } said
-        ? $"exit code {answer.ExitCode}: {said}"
-        : $"exit code {answer.ExitCode}";
+    private static (string? Failure, string Line) Run(
+        string path, string[] arguments, TimeSpan limit, IReadOnlyDictionary<string, string>? environment,
+        Func<bool>? mustEnd)
+    {
+        try
+        {
+            var answer = Tool.TryRun(path, arguments, limit, environment, mustEnd);
+            return (answer.ExitCode == 0 ? null : $"exit code {answer.ExitCode}", DescribeOutput(answer));
+        }
+        catch (ToolFailedException e)
+        {
+            return (e.Reason, e.LastLine);
+        }
+    }
 
     // The reason may be on either stream, with a warning or a progress report on the other one.
     private static string DescribeOutput(ToolAnswer answer)

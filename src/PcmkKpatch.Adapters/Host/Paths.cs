@@ -42,6 +42,9 @@ internal static class Paths
     /// <summary>Since when this node has its kernel, patches, cluster software and packages.</summary>
     public const string FirstSeen = State + "/first-seen";
 
+    /// <summary>What your programs have printed last. It never leaves this node.</summary>
+    public const string Output = State + "/output";
+
     /// <summary>You asked to abort the run.</summary>
     public const string Abort = State + "/abort";
 

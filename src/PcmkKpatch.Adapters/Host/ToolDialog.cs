@@ -50,7 +50,11 @@ internal sealed class ToolDialog : IDisposable
         if (_answers.Reader.TryRead(out var answer))
             return answer;
         if (!isLate)
-            throw new ToolFailedException(_title, null, $"it ended without an answer: {_lastError}");
+        {
+            var error = Addresses.KeepHosts(_lastError);
+            throw new ToolFailedException(_title, null, $"it ended without an answer: {error}");
+        }
+
         _kill.Cancel();
         throw new ToolFailedException(_title, null, Tool.NoAnswer(deadline)) { TooSlow = true };
     }

@@ -116,8 +116,11 @@ internal sealed class DnfSession : IDisposable
         _scratch.Dispose();
     }
 
-    public static string InOneLine(string message) => PlainText.Clean(
-        string.Join(' ', message.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)), LongestReason);
+    public static string InOneLine(string message)
+    {
+        var words = message.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        return PlainText.Clean(Addresses.KeepHosts(string.Join(' ', words)), LongestReason);
+    }
 
     /// <summary>Only this Python has dnf's modules: on RHEL 8, it is not python3.</summary>
     public static string[] FindInterpreter()

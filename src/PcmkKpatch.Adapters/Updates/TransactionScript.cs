@@ -79,7 +79,7 @@ internal static class TransactionScript
     }
 
     /// <summary>Reads what became of a script that does not run any more.</summary>
-    public static Transaction ReadResult(UpdateFolder folder, string attempt)
+    public static Transaction ReadResult(UpdateFolder folder, string attempt, HookCall? hook = null)
     {
         var log = folder.LogOf(attempt);
         if (!File.Exists(log))
@@ -91,7 +91,13 @@ internal static class TransactionScript
             return new(TransactionState.Interrupted);
         if (!FactReader.Try(() => FindErrors(log, code)).IsKnown(out var errors, out var unknown))
             throw new ToolFailedException(log, null, unknown);
-        return new(TransactionState.Ended, errors.Count == 0 ? null : $"{string.Join("; ", errors)} (see {log})");
+        if (errors.Count == 0 && code == 0)
+            return new(TransactionState.Ended);
+        var printed = string.Join("; ", errors);
+        var why = hook is null && errors.Count > 0 ? printed : $"exit code {code}";
+        if (hook is not null)
+            _ = ProgramOutputFile.Keep(hook.ToString(), why, printed);
+        return new(TransactionState.Ended, $"{why} (see {log})");
     }
 
     // If a scriptlet fails after its package was installed, dnf and rpm exit with 0.
@@ -103,12 +109,12 @@ internal static class TransactionScript
         bool IsError(string line) => IsOfScriptlet(line)
             || (exitCode != 0 && line.StartsWith("error", StringComparison.OrdinalIgnoreCase));
         var errors = File.ReadLines(log).Select(line => line.Trim()).Where(IsError)
-            .Select(line => PlainText.Clean(line, 200)).Take(MostErrors).ToList();
+            .Select(line => PlainText.Clean(Addresses.KeepHosts(line), 200)).Take(MostErrors).ToList();
         if (errors.Count > 0 || exitCode == 0)
             return errors;
         return File.ReadLines(log).LastOrDefault(line => !string.IsNullOrWhiteSpace(line)) is { } last
-            ? [$"exit code {exitCode}: {PlainText.Clean(last.Trim(), 200)}"]
-            : [$"exit code {exitCode}"];
+            ? [$"exit code {exitCode}: {PlainText.Clean(Addresses.KeepHosts(last.Trim()), 200)}"]
+            : [];
     }
 
     // dnf takes each file for a package that you have asked for, and would never remove it by itself.

@@ -70,11 +70,11 @@ internal sealed class Updater : IUpdater
         Tool.Run("systemctl", ["start", TransactionUnit]);
     }
 
-    public Transaction ReadTransaction(string attempt)
+    public Transaction ReadTransaction(string attempt, HookCall? hook)
     {
         // In this order, because the files are only complete when the unit has ended.
         var isRunning = SystemdUnits.ReadJob(TransactionUnit) is not null || SystemdUnits.MayRun(TransactionUnit);
-        return isRunning ? new(TransactionState.Running) : TransactionScript.ReadResult(_folder, attempt);
+        return isRunning ? new(TransactionState.Running) : TransactionScript.ReadResult(_folder, attempt, hook);
     }
 
     public bool NeedsRepair(string id) => File.Exists(_folder.RepairMarkOf(id));

@@ -61,7 +61,9 @@ public interface IUpdater
     /// <summary>The same for a call of your hook, which then counts as the transaction.</summary>
     void StartHook(string attempt, HookCall call);
 
-    Transaction ReadTransaction(string attempt);
+    /// <param name="attempt">What was started.</param>
+    /// <param name="hook">The call, if it was your hook. Then an error only has its exit code (law 17).</param>
+    Transaction ReadTransaction(string attempt, HookCall? hook);
 
     /// <summary>A transaction of that update has gone wrong, and none has completed since.</summary>
     bool NeedsRepair(string id);

@@ -28,10 +28,10 @@ public sealed partial class NodeRun
             return Fail(run, end);
         var answer = CallHook(run, mustEnd: () => (end = findEnd()) is not null);
         if (end is not null)
-            return Fail(run, end.Verdict, $"{end.Reason}, so {Describe(run, answer, "was ended")}");
+            return Fail(run, end.Verdict, $"{end.Reason}, so {Describe(run, "was ended")}");
         return answer.Failure is { } failure
-            ? Fail(run, Verdict.HookFailed, Describe(run, answer, $"has failed: {failure}"))
-            : next() with { Message = Describe(run, answer, "has succeeded") };
+            ? Fail(run, Verdict.HookFailed, Describe(run, $"has failed: {failure}"))
+            : next() with { Message = Describe(run, "has succeeded") };
     }
 
     private StepResult CallBeforeReturn(Run run)
@@ -44,7 +44,7 @@ public sealed partial class NodeRun
         bool IsNeeded() => (needed = Stops.FindNeeded(run, Stops.ReadWhileWaiting(run))) is { Count: > 0 };
         var answer = needed is { Count: > 0 } ? new HookAnswer(null) : CallOnWayBack(run, IsNeeded);
         var next = needed is { Count: > 0 }
-            ? GoToNext(run) with { Message = Describe(run, answer, $"gave way to {string.Join(", ", needed)}") }
+            ? GoToNext(run) with { Message = Describe(run, $"gave way to {string.Join(", ", needed)}") }
             : EndCall(run, answer);
         // The call may have taken minutes, in which nobody has watched the kernel.
         var isWatched = run is { HasReachedKernel: true, HealthBaseline: not null } && !IsKernelUnsafe(run);
@@ -68,8 +68,8 @@ public sealed partial class NodeRun
     private StepResult EndCall(Run run, HookAnswer answer)
     {
         if (answer.Failure is not { } failure)
-            return GoToNext(run) with { Message = Describe(run, answer, "has succeeded") };
-        var reason = Describe(run, answer, $"has failed: {failure}");
+            return GoToNext(run) with { Message = Describe(run, "has succeeded") };
+        var reason = Describe(run, $"has failed: {failure}");
         return GoToNext(run with
         {
             Hook = run.Hook! with { HasFailed = true },
@@ -90,6 +90,5 @@ public sealed partial class NodeRun
         return ports.Host.RunHook(HookCall.Of(run, run.Phase), limit, mustEnd);
     }
 
-    private static string Describe(Run run, HookAnswer answer, string what) =>
-        $"the hook {HookCall.Of(run, run.Phase)} {what}{(answer.LastLine.Length > 0 ? $": {answer.LastLine}" : "")}";
+    private static string Describe(Run run, string what) => $"the hook {HookCall.Of(run, run.Phase)} {what}";
 }

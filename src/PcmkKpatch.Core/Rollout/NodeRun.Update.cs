@@ -56,7 +56,8 @@ public sealed partial class NodeRun
     private StepResult InstallUpdate(Run run)
     {
         var attempt = $"{run.Id}-{run.Update!.Repairs}";
-        var transaction = ports.Updater.ReadTransaction(attempt);
+        var hook = run.Update.IsByHook ? HookCall.Of(run, Phase.Drained) : null;
+        var transaction = ports.Updater.ReadTransaction(attempt, hook);
         var progress = DescribeWork(run);
         return transaction.State switch
         {

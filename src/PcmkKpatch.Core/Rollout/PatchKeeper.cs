@@ -61,7 +61,7 @@ public sealed class PatchKeeper(NodePorts ports)
     /// service, it loads nothing while a patch is on probation (law 7). If a load fails, that patch is due again.
     /// </summary>
     /// <param name="sleep">Waits for that time.</param>
-    /// <returns>What it has done, for the log. It does not throw, so that <see cref="RestoreAtBoot"/> follows.</returns>
+    /// <returns>What it has done, for the log. It does not throw, because the former patch may be needed.</returns>
     public IReadOnlyList<string> LoadPersisted(Action<TimeSpan> sleep)
     {
         List<string> done = [];

@@ -52,5 +52,4 @@ public sealed record HookCall(string Program, string Argument, IReadOnlyDictiona
 
 /// <summary>How a call has ended.</summary>
 /// <param name="Failure">Why it has failed. Null if it has succeeded, or had to end.</param>
-/// <param name="LastLine">What it has printed last; may be empty.</param>
-public sealed record HookAnswer(string? Failure, string LastLine = "");
+public sealed record HookAnswer(string? Failure);

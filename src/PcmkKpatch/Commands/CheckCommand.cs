@@ -28,7 +28,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
         if (json)
             Terminal.PrintJson(report, CommandJson.Default.CheckReport);
         else
-            Console.Out.Write(CheckText.Of(report, all));
+            CheckText.Print(report, all);
         if (report.LocalNode is null)
             return Exit.NotDone;
         return report.Outcome == CheckReport.HasErrors ? Exit.ActionRequired : Exit.NothingToDo;

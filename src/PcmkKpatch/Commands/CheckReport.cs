@@ -59,6 +59,12 @@ internal static class CheckText
 {
     private const int Indent = 9;
 
+    public static void Print(CheckReport report, bool all)
+    {
+        Console.Out.Write(Of(report, all));
+        Terminal.PrintOutput(report.Findings, Indent);
+    }
+
     /// <param name="report">The report.</param>
     /// <param name="all">Also show what needs no action.</param>
     public static string Of(CheckReport report, bool all)

@@ -21,7 +21,7 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
     private bool IsRunning => Token is { State: TokenState.Held };
 
     public LiveStatusView View() =>
-        new() { At = query.Now, Head = [.. Head()], Nodes = _nodes, Notes = [.. Details(), .. Notes()] };
+        new() { At = query.Now, Head = [.. Head()], Nodes = _nodes, Notes = [.. Details(), .. Outputs(), .. Notes()] };
 
     private IEnumerable<LiveLine> Head()
     {
@@ -65,6 +65,10 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
         .Where(node => !report.Summary.Contains(node.Detail.TrimEnd('.'), StringComparison.Ordinal))
         .GroupBy(node => node.Detail, node => node.Name, StringComparer.Ordinal)
         .Select(group => new LiveLine("Detail", $"{LiveNode.Join([.. group], _nodes)}: {group.Key}"));
+
+    private IEnumerable<LiveLine> Outputs() => ProgramOutputFile
+        .Explain(report.Summary, query.Here.ActionRequired, _nodes.Find(node => node.Name == report.LocalNode)?.Detail)
+        .Select(line => new LiveLine("Output", $"{report.LocalNode}: {line}"));
 
     private IEnumerable<LiveLine> Notes()
     {

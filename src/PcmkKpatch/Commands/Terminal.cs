@@ -14,6 +14,13 @@ internal static class Terminal
 
     public static void Print(string line) => Console.Out.WriteLine(PlainText.Clean(line, LongestLine));
 
+    /// <summary>Prints what those of your programs have printed on this node that the issues name.</summary>
+    public static void PrintOutput(IEnumerable<Issue> issues, int indent)
+    {
+        foreach (var line in ProgramOutputFile.Explain(issues.Select(issue => issue.Why)))
+            TerminalText.WriteWrapped(Console.Out, "Output", line, indent);
+    }
+
     public static void Warn(string line) =>
         Console.Error.WriteLine($"pcmk-kpatch: {PlainText.Clean(line, LongestLine)}");
 

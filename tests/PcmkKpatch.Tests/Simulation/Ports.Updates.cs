@@ -45,15 +45,16 @@ internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
     void IUpdater.StartHook(string attempt, HookCall call) =>
         Call("Updater.StartHook", () => Packages.StartHook(attempt, call));
 
-    HookAnswer IHost.RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd)
-    {
-        HookAnswer? answer = null;
-        var failure = Words("Host.RunHook", () => (answer = node.Hook.Run(call, limit, mustEnd)).Failure);
-        return new HookAnswer(failure, answer?.LastLine ?? "");
-    }
+    HookAnswer IHost.RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd) =>
+        new(Words("Host.RunHook", () => node.Hook.Run(call, limit, mustEnd).Failure));
 
-    Transaction IUpdater.ReadTransaction(string attempt) =>
-        Call("Updater.ReadTransaction", () => Packages.Read(attempt));
+    Transaction IUpdater.ReadTransaction(string attempt, HookCall? hook)
+    {
+        var transaction = Call("Updater.ReadTransaction", () => Packages.Read(attempt));
+        return hook is null || transaction.Error is null
+            ? transaction
+            : transaction with { Error = node.Hook.Programs.End(hook.ToString(), transaction.Error) };
+    }
 
     bool IUpdater.NeedsRepair(string id) => Packages.Unrepaired.Contains(id);
 

@@ -5,6 +5,9 @@ internal sealed class SimHook(World world, SimNode node)
 {
     public const string Path = "/usr/local/sbin/hook";
 
+    /// <summary>What it has printed, and what your other programs have.</summary>
+    public SimPrograms Programs { get; } = new(world, node);
+
     /// <summary>The calls that have begun.</summary>
     public List<HookCall> Calls { get; } = [];
 
@@ -23,14 +26,19 @@ internal sealed class SimHook(World world, SimNode node)
     public HookAnswer Run(HookCall call, TimeSpan limit, Func<bool>? mustEnd)
     {
         Begin(call);
+        return new(Programs.End(call.ToString(), Work(call, limit, mustEnd)));
+    }
+
+    private string? Work(HookCall call, TimeSpan limit, Func<bool>? mustEnd)
+    {
         if (call.Argument != Troubled?.Word())
-            return new(null);
+            return null;
         Effect?.Invoke();
         if (!node.PoweredOn)
             throw new NodePoweredOffException();
         if (!world.RunProgram(Time < limit ? Time : limit, mustEnd))
-            return new(null, "still working");
-        return Time > limit ? new("no answer in time", "still working") : new(Failure, "its last line");
+            return null;
+        return Time > limit ? "no answer in time" : Failure;
     }
 
     public void Begin(HookCall call)

@@ -48,7 +48,7 @@ public sealed class HookTests
 
         Assert.That((CallsOf(story.A), story.InOurStandby(story.A)), Is.EqualTo((calls, false)));
         Assert.That(story.A.Disk.Last!.HasReachedKernel, Is.EqualTo(isLoaded));
-        Assert.That(story.Token.Reason, Does.Contain($"{phase.Word()} has failed: exit code 3: its last line"));
+        Assert.That(story.Token.Reason, Does.Contain($"{phase.Word()} has failed: exit code 3"));
     }
 
     [Test]
@@ -60,7 +60,7 @@ public sealed class HookTests
 
         story.UntilEnded().ExpectEnd(Verdict.HookFailed, TokenState.Halted);
 
-        Assert.That(story.Token.Reason, Does.Contain("still working"));
+        Assert.That(story.A.Worker.Notices[^1].Why, Does.Contain(SimPrograms.Secret));
     }
 
     [Test]

@@ -77,11 +77,15 @@ public sealed class HealthReaderTests
         Assert.That(questions, Is.Positive);
     }
 
+    // Returns the failure, and what was kept of the output.
     private static string? Ask(string script, Func<bool>? mustEnd = null)
     {
         using var folder = new TempFolder();
         var file = Path.Combine(folder.Path, "check");
         Shell.WriteProgram(file, script);
-        return new HealthReader().RunCheck(file, mustEnd);
+        var failure = new HealthReader().RunCheck(file, mustEnd);
+        Assert.That(failure, Is.Null.Or.Match("^(exit code|killed by signal) [0-9]+$"));
+        var output = ProgramOutputFile.Explain(file).SingleOrDefault()?.Split(" printed: ")[1];
+        return output is null ? failure : $"{failure}: {output}";
     }
 }

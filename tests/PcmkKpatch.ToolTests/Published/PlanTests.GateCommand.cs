@@ -8,7 +8,7 @@ internal sealed partial class PlanTests
     [TestCase("exit 0", null)]
     [TestCase(
         "env | grep -v -e ^PWD= -e ^SHLVL= -e ^_= | sort | tr '\\n' ' ' ; exit 1",
-        "exit code 1: CIB_file=CIB LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin PCMK_KPATCH_BUILD=[0-9a-f]{40} "
+        "CIB_file=CIB LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin PCMK_KPATCH_BUILD=[0-9a-f]{40} "
             + "PCMK_KPATCH_KERNEL=5.14.0-1 PCMK_KPATCH_NODE=n1 PCMK_KPATCH_PATCH=kpatch_1_2")]
     [Category("Gate")]
     public void the_gate_command_gets_the_node_and_patch_and_can_refuse_a_run(
@@ -29,8 +29,15 @@ internal sealed partial class PlanTests
             return;
         }
 
+        Assert.That(refusals.Single(), Does.Match("^/var/lib/may-i does not allow a run: exit code 1$"));
         says = says.Replace("=CIB ", $"={_cib.Path} ", StringComparison.Ordinal);
-        Assert.That(refusals.Single(), Does.Match($"^/var/lib/may-i does not allow a run: (.*: )?{says}$"));
+        foreach (var text in (string[])[Plan().Output, _box.Verb("check").Output])
+        {
+            var words = text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+            Assert.That(string.Join(' ', words), Does.Match($"Output /var/lib/may-i printed: {says}$"));
+        }
+
+        Assert.That(File.Exists(_box.State("output")), Is.False);
     }
 
     [Test]

@@ -29,6 +29,7 @@ internal sealed class LawBook(World world)
         new NoDelayedServices(world),
         new UpdatedOutside(world),
         new HookIsBalanced(world),
+        new NoSecretLeaves(world),
     ];
 
     public void CheckWorld()
