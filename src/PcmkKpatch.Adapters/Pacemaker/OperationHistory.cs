@@ -44,6 +44,13 @@ internal static class OperationHistory
         ];
     }
 
+    /// <summary>
+    /// When the resource had started on that node. After a cleanup, only the time of the probe is left, which is later.
+    /// </summary>
+    public static DateTimeOffset? ReadStart(TextReader cib, string resource, string node) => ReadAll(cib)
+        .Where(operation => operation.Resource == resource && operation.Node == node)
+        .Max(operation => (DateTimeOffset?)operation.Ended);
+
     private static List<Operation> ReadAll(TextReader cib)
     {
         var operations = new List<Operation>();
@@ -81,12 +88,13 @@ internal static class OperationHistory
     private static Operation? Read(XmlReader element, string resource, string node)
     {
         var name = element.GetAttribute("operation");
-        if (name is not (Start or Stop or Promote or Demote) || element.GetAttribute("rc-code") != "0"
+        var isProbe = name == "monitor" && element.GetAttribute("interval") == "0";
+        if ((name is not (Start or Stop or Promote or Demote) && !isProbe) || element.GetAttribute("rc-code") != "0"
             || !long.TryParse(element.GetAttribute("last-rc-change"), CultureInfo.InvariantCulture, out var began)
             || !long.TryParse(element.GetAttribute("exec-time"), CultureInfo.InvariantCulture, out var milliseconds))
             return null;
         var time = DateTimeOffset.FromUnixTimeSeconds(began);
-        return new Operation(resource, node, name, time, time.AddMilliseconds(milliseconds));
+        return new Operation(resource, node, name!, time, time.AddMilliseconds(milliseconds));
     }
 
     private sealed record Operation(

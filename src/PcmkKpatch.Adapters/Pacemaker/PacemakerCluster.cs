@@ -227,6 +227,8 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
     /// <summary>The worker keeps it from one step to the next.</summary>
     public ReturnForecasts Returns { get; init; } = new();
 
+    public IReplicas Replicas => new Databases.Replicas(() => _cib.Value, () => _document.Value);
+
     public CrmMon Mon() => _mon.Value;
 
     public ClusterConfig Config() => _cib.Value.GetClusterConfig();

@@ -2,6 +2,9 @@ namespace PcmkKpatch.Core;
 
 public static partial class Catalogue
 {
+    /// <summary>Our hook for the agent pgsql.</summary>
+    internal const string PgsqlHook = "/usr/share/pcmk-kpatch/hooks/pgsql";
+
     private const string SeeHana = "See /usr/share/pcmk-kpatch/docs/sap-hana.md";
 
     /// <summary>The cause of drain.stranded and survivable.stranded if no replica can become the primary.</summary>
@@ -12,15 +15,38 @@ public static partial class Catalogue
             + "tried again",
     };
 
+    // Law 16
+
+    public static readonly IssueKind ReplicaBehind = new(
+        "replica.behind",
+        "a drain of {node} would lose data of {resource}, because {reason}",
+        "let the replica catch up, or repair the replication. {node} then continues by itself. See there: {command}")
+    { ActionRequired = true };
+
+    public static readonly IssueKind ReplicaStarting = new(
+        "replica.starting",
+        "{node} waits for the replica of {resource} on {replica}, which has just started",
+        "wait until it has caught up")
+    { IsNormal = true };
+
+    public static readonly IssueKind ReplicaUnknown = new(
+        "replica.unknown",
+        "{node} runs the primary of {resource}, and it is unknown whether a replica has its data: {reason}",
+        "let a program of yours say that by its exit code (see \"Databases that replicate\" in "
+            + "/usr/share/pcmk-kpatch/docs/configuration.md): "
+            + "pcs resource update kpatch gate_command=/usr/local/sbin/replicas-gate")
+    { ActionRequired = true };
+
     public static readonly IssueKind PgsqlLockFile = new(
         "pgsql.lock-file",
-        "{node} runs the primary of {resource}. After its drain you will be needed, because it does not start again "
-            + "before its lock file is removed")
+        "{node} runs the primary of {resource}, which would not start again after a drain, because of its lock file",
+        $"let our hook remove that file if it is safe: pcs resource update kpatch hook={PgsqlHook}")
+    { IsSettable = true, ActionRequired = true };
+
+    /// <summary>The command of pgsql.lock-file would replace your own hook.</summary>
+    public static Issue BesideYourHook(Issue lockFile, string hook) => lockFile with
     {
-        Command = "pcs resource update kpatch hook=/usr/share/pcmk-kpatch/hooks/pgsql",
-        IsSettable = true,
-        Level = GateLevel.Warn,
-        Severity = Severity.Warning,
+        Remedy = $"add this line to {hook}: {PgsqlHook} \"$@\" || exit. Or instead of yours, {lockFile.Remedy}",
     };
 
     // SAP HANA with system replication

@@ -9,6 +9,8 @@ public sealed partial record Preflight
 
     private FollowingChecks Following => new(Ports, Policy);
 
+    private ReplicaEvidence Evidence => new(Ports, Cluster, Node, Policy, Now.Wall);
+
     private IEnumerable<Issue> CheckAge() =>
         (Following.FindObstacle(() => Cluster) ?? Selection.Of(Policy, Ports).FindWait(Patch!)) is { } why ? [why] : [];
 
@@ -156,6 +158,12 @@ public sealed partial record Preflight
     private IReadOnlyList<Issue> CheckHana() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
         () => HanaChecks.Check(Node, Cluster, Ports.Forecast.Config),
         reason => Catalogue.DrainForecastUnknown.With(reason));
+
+    private IEnumerable<Issue> CheckLockFile() =>
+        Drain == DrainMode.None ? [] : ReplicaChecks.CheckLockFile(Node, Cluster, Policy.Hook, Ports.Forecast);
+
+    private IReadOnlyList<Issue> CheckReplicas() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
+        () => Evidence.Check(), reason => Catalogue.DrainForecastUnknown.With(reason));
 
     private IEnumerable<Issue> WithCause(IEnumerable<Issue> issues) =>
         ReplicaChecks.Explain(issues, Node, Cluster, Policy.Stranded());

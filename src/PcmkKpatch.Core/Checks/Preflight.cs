@@ -56,7 +56,8 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Reboot, Stage.Gate | Stage.Load, on => RebootSafety.Check(on.Ports, on.Cluster, on.Node, on.Drain)),
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckReturn()),
         new(Scope.Node, Stage.Acquire | Stage.Gate | Stage.Evacuation, on => on.CheckHana()),
-        new(Scope.Node, Stage.Gate, on => ReplicaChecks.CheckLockFile(on.Node, on.Cluster, on.Policy, on.Drain)),
+        new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckLockFile()),
+        new(Scope.Node, Stage.Acquire | Stage.Gate | Stage.Standby | Stage.Evacuation, on => on.CheckReplicas()),
         new(Scope.Node, Stage.Risk | Stage.Evacuation, on => on.CheckOthers()),
         new(Scope.Node, Stage.Risk, on => on.CheckFencing()),
         new(Scope.Node, Stage.Risk, on => QuorumChecks.Check(on.Ports.Forecast, on.Cluster)),
@@ -71,6 +72,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         // Your own programs come last, because they may take long.
         new(Scope.Run, Stage.Risk, on => on.CheckHealthProgram()),
         new(Scope.ThisNode, Stage.Risk | Stage.Evacuation, on => on.CheckGateCommand()),
+        new(Scope.Run, Stage.Standby, on => on.Evidence.MayRestOnGateCommand ? on.CheckGateCommand() : []),
     ];
 
     /// <summary>The cluster. It is read if a check needs it.</summary>

@@ -18,11 +18,16 @@ public static class ReplicaChecks
             : issue);
 
     /// <summary>The agent pgsql does not start an old primary before somebody has removed its lock file.</summary>
-    public static IEnumerable<Issue> CheckLockFile(string node, ClusterView view, Policy policy, DrainMode drain) =>
-        policy.Hook is not null || drain == DrainMode.None ? [] : view.Resources
-            .Where(resource => resource.Promoted && resource.Nodes.Contains(node)
-                && resource.Agent.EndsWith(":pgsql", StringComparison.Ordinal))
-            .Select(resource => Catalogue.PgsqlLockFile.With(node, resource.Id));
+    public static IEnumerable<Issue> CheckLockFile(
+        string node, ClusterView view, string? hook, IImpactForecast forecast)
+    {
+        var primaries = view.ActiveOn(
+            node, resource => resource.Promoted && resource.Agent.EndsWith(":pgsql", StringComparison.Ordinal));
+        if (primaries.Count == 0 || (hook is not null && forecast.Replicas.IsCalledBy(Catalogue.PgsqlHook, hook)))
+            return [];
+        var issues = primaries.Select(primary => Catalogue.PgsqlLockFile.With(node, primary));
+        return hook is null ? issues : issues.Select(issue => Catalogue.BesideYourHook(issue, hook));
+    }
 
     private static Issue Explain(Issue stranded, string node, ClusterView view, IReadOnlyCollection<string> mayStop)
     {

@@ -20,6 +20,9 @@ public enum Stage
 
     /// <summary>Before the services leave a node that has failed.</summary>
     Evacuation = 16,
+
+    /// <summary>Right before the standby, whatever it is for.</summary>
+    Standby = 32,
 }
 
 /// <summary>What a check is about, and so who can ask it.</summary>

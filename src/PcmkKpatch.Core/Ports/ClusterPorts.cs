@@ -74,6 +74,8 @@ public interface IRehearsalStore
 /// <summary>Predicts the effect of draining or losing a node, and what else matters for that.</summary>
 public interface IImpactForecast
 {
+    IReplicas Replicas { get; }
+
     /// <summary>How that node would be fenced, and which nodes were fenced recently.</summary>
     FencingView Fencing(string node);
 

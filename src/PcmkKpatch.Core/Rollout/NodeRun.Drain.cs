@@ -39,6 +39,8 @@ public sealed partial class NodeRun
             return Fail(run, Verdict.Refused, $"{lost} was lost before {run.Node} was drained");
         if (!IsStatePublished(run, view))
             return StepResult.Wait(run, s_readBack, "publishing that this node is about to be drained");
+        if (CheckReplicasAgain(run, view) is { } refused)
+            return refused;
         if (ports.Cluster.ReadStandby() != standby)
             return StepResult.Wait(run, s_readBack, $"the standby of {run.Node} has just been changed");
         ports.Cluster.SetStandby();
@@ -46,6 +48,28 @@ public sealed partial class NodeRun
         return ports.Cluster.ReadStandby().IsOurs
             ? GoToNext(run with { IsStandbyPending = false })
             : StepResult.Wait(run, s_readBack, $"putting {run.Node} in standby");
+    }
+
+    // Law 16. A replica may have fallen behind since the gate. Null if the standby may be set.
+    private StepResult? CheckReplicasAgain(Run run, ClusterView view)
+    {
+        var began = Now;
+        var checks = new Preflight(ports, run.Policy, run.Node, began)
+        {
+            Cluster = view,
+            Patch = run.Patch,
+            Drain = DrainMode.Standby,
+        };
+        if (checks.Ask(Stage.Standby).Refusal is { } issue)
+            return Refuse(run, issue);
+        // A database, or your gate_command, may have taken long to answer.
+        if (Now.Uptime - began.Uptime < s_poll)
+            return null;
+        if (Stops.FindInAnyPhase(run) is { } stop)
+            return Fail(run, stop);
+        if (StopReasons.FindLostNode(run, ports.Cluster.Read(asksDc: false)) is { } lost)
+            return Fail(run, Verdict.Refused, $"{lost} was lost before {run.Node} was drained");
+        return CheckLockspaces(run, run.Drain) is [var mounted, ..] ? Refuse(run, mounted) : null;
     }
 
     // Only the report needs them.

@@ -71,6 +71,10 @@ public sealed partial class NodeRun
     private StepResult? WaitUntilRebootIsSafe(Run run, ClusterView view)
     {
         var issues = RebootSafety.CheckRollback(ports, view, run.Node, run.Policy, run.Drain);
+        // Law 16: a node that was not drained may still run a primary.
+        var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = view, Patch = run.Patch };
+        if (run.Drain == DrainMode.None && checks.Ask(Stage.Standby).Refusal is { } ofReplica)
+            issues = issues.Append(ofReplica);
         return issues.OrderBy(MayPass).FirstOrDefault() is { } issue ? WaitOrPark(run, issue) : null;
     }
 

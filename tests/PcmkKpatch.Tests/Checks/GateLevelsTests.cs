@@ -23,7 +23,7 @@ public sealed class GateLevelsTests
                     ["hana.no-register"] = GateLevel.Refuse,
                     ["hana.scale-out"] = GateLevel.Refuse,
                     ["hana.takeover"] = GateLevel.Warn,
-                    ["pgsql.lock-file"] = GateLevel.Warn,
+                    ["pgsql.lock-file"] = GateLevel.Refuse,
                     ["reboot.no-rollback"] = GateLevel.Warn,
                     ["reboot.qdevice-disabled"] = GateLevel.Refuse,
                     ["reboot.shutdown-lock"] = GateLevel.Refuse,

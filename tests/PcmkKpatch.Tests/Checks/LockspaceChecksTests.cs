@@ -297,6 +297,8 @@ public sealed class LockspaceChecksTests
     /// </summary>
     private sealed record FakeStorage : ILockspaces, IImpactForecast
     {
+        public IReplicas Replicas => throw new NotSupportedException();
+
         public string Failing { get; init; } = "";
 
         public LockspaceView Seen { get; init; } = s_managed;

@@ -333,6 +333,8 @@ public sealed class PreflightTests
     /// </summary>
     private sealed record FakeForecast : IImpactForecast
     {
+        public IReplicas Replicas => throw new NotSupportedException();
+
         public string Failing { get; init; } = "";
 
         public List<string> Asked { get; init; } = [];

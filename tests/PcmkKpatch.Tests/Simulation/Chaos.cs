@@ -81,6 +81,7 @@ internal sealed class Chaos : IFaults
             node.ClusterDisabled = node.StaysDown = false;
             node.SharedNotMounted = false;
             node.FailingTool = null;
+            node.LagsSince = null;
             node.MountedByHand.ToList().ForEach(name => world.Admin.Unmount(node, name));
             if (!node.PoweredOn)
                 node.BootLater(TimeSpan.FromSeconds(1));

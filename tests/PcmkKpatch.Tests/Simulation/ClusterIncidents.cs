@@ -23,6 +23,18 @@ internal static class ClusterIncidents
     public static readonly Incident MaintenanceRestart =
         new("cluster restarted in maintenance mode", RestartInMaintenance);
 
+    /// <summary>It only matters if the database holds data.</summary>
+    public static readonly Incident ReplicasLag = new("replicas lag", Lag);
+
+    private static void Lag(World world, PortCall call, Random random)
+    {
+        foreach (var node in world.Nodes.Where(_ => random.Next(4) != 0))
+        {
+            node.LagsSince ??= world.Now;
+            world.After(random.Seconds(1, 120), () => node.LagsSince = null);
+        }
+    }
+
     private static void Split(World world, PortCall call, Random random)
     {
         world.Cluster.Membership.Split([.. world.Nodes.Where(_ => random.Next(2) == 0)]);

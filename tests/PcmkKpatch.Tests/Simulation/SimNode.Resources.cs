@@ -21,6 +21,12 @@ internal sealed partial class SimNode
     /// <summary>The shared file system is not mounted, although its resource is active.</summary>
     public bool SharedNotMounted { get; set; }
 
+    /// <summary>When the database was last promoted here.</summary>
+    public TimeSpan PromotedAt { get; set; }
+
+    /// <summary>Since when its replica lacks data of the primary. Null if it has all.</summary>
+    public TimeSpan? LagsSince { get; set; }
+
     /// <summary>A replica only waits.</summary>
     public bool Carries(string service) => Running.GetValueOrDefault(service) is "Started" or "Promoted";
 

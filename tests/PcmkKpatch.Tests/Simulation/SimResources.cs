@@ -158,10 +158,11 @@ internal sealed partial class SimResources(World world)
             node.Agent.Start();
     }
 
-    private static void Run(SimNode node, SimResource resource, string role)
+    private void Run(SimNode node, SimResource resource, string role)
     {
         node.Running[resource.Id] = role;
         node.Dead.Remove(resource.Id);
+        node.PromotedAt = role == "Promoted" ? world.Now : node.PromotedAt;
         if (role == "Promoted" || resource is { Kind: ResourceKind.Primitive, Fences: null })
             node.Kernel.ServiceStarts(resource.Id);
     }
@@ -380,6 +381,7 @@ internal sealed partial class SimResources(World world)
                 // As Pacemaker 2.0 writes it. The kernel lab has the newer form.
                 LockDaemon => "ocf::pacemaker:controld",
                 FileSystem => "ocf:heartbeat:Filesystem",
+                "db" => DatabaseAgent,
                 _ when resource.Fences is not null => "stonith:fence_lab",
                 _ => "ocf:pacemaker:Dummy",
             },

@@ -28,6 +28,8 @@ internal class ForwardingToken(ITokenStore inner) : ITokenStore
 
 internal class ForwardingForecast(IImpactForecast inner) : IImpactForecast
 {
+    public virtual IReplicas Replicas => inner.Replicas;
+
     public FencingView Fencing(string node) => inner.Fencing(node);
 
     public virtual VotesView Votes() => inner.Votes();

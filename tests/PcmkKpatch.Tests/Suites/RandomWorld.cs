@@ -69,6 +69,12 @@ internal static class RandomWorld
             world.Nodes.ForEach(node => (node.Disk.Boot.ServiceInstalled, node.Disk.Boot.Enabled) = (false, false));
         if (more.Next(4) == 0 && world.Nodes.Count < 32)
             DrawUpdate(world, more);
+        if (more.Next(4) == 0)
+        {
+            world.Cluster.Resources.DatabaseAgent = SimResources.Mysql;
+            ((Chaos)world.Faults).Add(ClusterIncidents.ReplicasLag);
+        }
+
         return world;
     }
 

@@ -30,6 +30,7 @@ internal sealed class LawBook(World world)
         new UpdatedOutside(world),
         new HookIsBalanced(world),
         new NoSecretLeaves(world),
+        new NoDataLost(world),
     ];
 
     public void CheckWorld()

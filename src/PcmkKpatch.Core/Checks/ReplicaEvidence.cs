@@ -1,0 +1,143 @@
+namespace PcmkKpatch.Core.Checks;
+
+/// <summary>
+/// Law 16: a primary is only drained with evidence that a replica has its data. <see cref="ReplicaTable"/> says where
+/// that is found. Your gate_command counts if there is none, but never against what the database or its agent says.
+/// </summary>
+/// <param name="ports">The ports of the node that asks.</param>
+/// <param name="view">The cluster.</param>
+/// <param name="node">The node on which everything is stopped.</param>
+/// <param name="policy">The agent's parameters.</param>
+/// <param name="now">The time.</param>
+public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string node, Policy policy, DateTimeOffset now)
+{
+    private const string SapInstance = "heartbeat:SAPInstance";
+
+    // SAP's ERS copies the locks after its start, and its agent does not say when it has finished. And any replica
+    // needs a moment after the run of its node: you are not notified of that.
+    private static readonly TimeSpan s_timeToCopy = TimeSpan.FromMinutes(2);
+
+    /// <summary>The node runs a primary, and your gate_command may be the evidence.</summary>
+    public bool MayRestOnGateCommand => policy.GateCommand is not null && FindPrimaries().Any();
+
+    private IReplicas Replicas => ports.Forecast.Replicas;
+
+    public IEnumerable<Issue> Check() => FindPrimaries().Select(Check).Concat(FindEnqueueServers().Select(CheckErs))
+        .OfType<Issue>().Where(issue => policy.GateCommand is null || issue.Id != Catalogue.ReplicaUnknown.Id);
+
+    // One instance of each resource whose primary needs the node.
+    private IEnumerable<ResourceView> FindPrimaries() =>
+        from resource in view.Resources
+        where resource.Active && !ReplicaTable.HoldsNoData(resource)
+        group resource by resource.Id into instances
+        where instances.Any(IsPrimary)
+        let here = instances.Where(instance => instance.Nodes.Any(IsHere)).ToList()
+        where here.Exists(IsPrimary) || (here.Count > 0 && IsPartOfPrimary([.. instances]))
+        select here[0];
+
+    private static bool IsPrimary(ResourceView instance) => instance.Role is "Promoted" or "Promoting";
+
+    // A site of SAP HANA may have several nodes. And a primary of DRBD without a good disk uses that of its replica.
+    private bool IsPartOfPrimary(List<ResourceView> instances)
+    {
+        var first = instances[0];
+        if (HanaDefinition.IsAgent(first.Agent))
+            return HanaChecks.IsPrimary(node, Replicas.ReadParameter(first.Id, "SID") ?? "", instances, view);
+        return ReplicaTable.Find(first) is { Tool: ReplicaTool.Drbdsetup } rule
+            && !FindReplicas(first.Id).Exists(other => rule.Read(other) == ReplicaState.CaughtUp);
+    }
+
+    private Issue? Check(ResourceView primary)
+    {
+        var replicas = FindReplicas(primary.Id);
+        if (ReplicaTable.NameOf(primary) == SapInstance)
+            return CheckErs(primary, replicas);
+        if (ReplicaTable.Find(primary) is not { } rule)
+            return Catalogue.ReplicaUnknown.With(node, primary.Id, $"its agent {primary.Agent} is not known to us");
+        if (replicas.Count == 0)
+            return Catalogue.ReplicaBehind.With(node, primary.Id, "no replica runs on another node", "crm_mon -1rf");
+        var published = replicas.ToLookup(rule.Read, replica => replica.Node);
+        List<NodeView> possible = [.. published[ReplicaState.CaughtUp], .. published[ReplicaState.Unknown]];
+        var answer = possible.Count > 0 ? Ask(rule, primary, possible) : Fact.Known<IReadOnlyList<string>>([]);
+        if (answer.IsKnown(out var caughtUp, out var why))
+            return CheckSuccessor(primary, rule, replicas, caughtUp);
+        if (published.Contains(ReplicaState.CaughtUp))
+            return CheckSuccessor(primary, rule, replicas, [.. published[ReplicaState.CaughtUp].Select(n => n.Name)]);
+        // Another node asks its database itself, and publishes if it waits.
+        return CheckSuccessor(primary, rule, replicas, [.. possible.Select(replica => replica.Name)])
+            ?? (node == view.LocalNode ? Catalogue.ReplicaUnknown.With(node, primary.Id, why) : null);
+    }
+
+    private Fact<IReadOnlyList<string>> Ask(ReplicaRule rule, ResourceView primary, List<NodeView> replicas) =>
+        rule.Tool is { } tool && primary.Nodes.Contains(view.LocalNode)
+            ? Fact.Try(() => Replicas.Ask(tool, primary.Id, replicas))
+            : Fact.Unknown<IReadOnlyList<string>>("it cannot be asked in its container or virtual machine");
+
+    // Some agents let the cluster promote a replica that is behind, although another one is not.
+    private Issue? CheckSuccessor(
+        ResourceView primary, ReplicaRule rule, List<Replica> replicas, IReadOnlyList<string> caughtUp)
+    {
+        List<string> behind = [.. replicas.Select(replica => replica.Node.Name).Except(caughtUp)];
+        if (behind.Count > 0 && caughtUp.Count > 0)
+        {
+            var promotions = ports.Forecast.Drain(node).Promotions
+                .Where(promotion => promotion.Resource.Split(':')[0] == primary.Id);
+            behind = [.. behind.Intersect(promotions.Select(promotion => promotion.Node))];
+        }
+
+        if (behind.Count == 0)
+            return null;
+        if (behind.Find(HasJustReturned) is { } returned)
+            return Catalogue.ReplicaStarting.With(node, primary.Id, returned);
+        var reason = $"its replica on {string.Join(", ", behind)} has not caught up";
+        return Catalogue.ReplicaBehind.With(node, primary.Id, reason, rule.Command);
+    }
+
+    private bool HasJustReturned(string replica) => ports.Trials.ReadHistories()
+        .Where(history => history.Node == replica).SelectMany(history => history.Runs)
+        .Any(run => (now - run.Ended).Duration() < s_timeToCopy);
+
+    // The instances ASCS and SCS hold the locks of an SAP system. A name is like RH1_ASCS00_host.
+    private IEnumerable<ResourceView> FindEnqueueServers() => FindSapInstances().Where(resource =>
+        resource.Active && resource.Nodes.Any(IsHere)
+        && ReadSapName(resource) is [_, ['A', 'S', 'C', 'S', ..] or ['S', 'C', 'S', ..], ..]);
+
+    // Null also if the system has no ERS.
+    private Issue? CheckErs(ResourceView server)
+    {
+        var system = ReadSapName(server)[0];
+        var all = FindSapInstances()
+            .Where(resource => ReadSapName(resource) is [var sid, ['E', 'R', 'S', ..], ..] && sid == system).ToList();
+        List<Replica> replicas = [.. all.SelectMany(ers => FindReplicas(ers.Id))];
+        return all.Count > 0 ? CheckErs(server, replicas) : null;
+    }
+
+    private Issue? CheckErs(ResourceView server, List<Replica> replicas)
+    {
+        if (replicas.Count == 0)
+            return Catalogue.ReplicaBehind.With(node, server.Id, "its ERS runs on no other node", "crm_mon -1rf");
+        var young = replicas.Find(ers => now - Replicas.ReadStart(ers.Instance.Id, ers.Node.Name) < s_timeToCopy);
+        return young is null ? null : Catalogue.ReplicaStarting.With(node, server.Id, young.Node.Name);
+    }
+
+    private IEnumerable<ResourceView> FindSapInstances() =>
+        view.Resources.Where(resource => !resource.IsClone && ReplicaTable.NameOf(resource) == SapInstance);
+
+    private string[] ReadSapName(ResourceView resource) =>
+        (Replicas.ReadParameter(resource.Id, "InstanceName") ?? "").Split('_');
+
+    // The instances that stay when the node is drained.
+    private List<Replica> FindReplicas(string resource) =>
+    [
+        .. from instance in view.Resources
+           where instance is { Active: true, Failed: false, Role: "Promoted" or "Unpromoted" or "Started" }
+           where instance.Id == resource
+           from other in instance.Nodes.Where(name => !IsHere(name)).Select(view.Node).OfType<NodeView>()
+           where other is { Online: true, Unclean: false, Standby: false, ShuttingDown: false }
+           select new Replica(instance, other, view, ports.Forecast),
+    ];
+
+    // A container or a virtual machine is stopped with its host.
+    private bool IsHere(string name) => name == node || (view.Node(name)?.GuestOf is { } guest
+        && view.Resources.Any(resource => resource.Id == guest && resource.Nodes.Contains(node)));
+}
