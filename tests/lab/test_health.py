@@ -29,17 +29,17 @@ def test_a_kernel_warning_in_the_soak_parks_the_node_and_is_recorded(rollout):
     assert rollout.in_standby() == []
 
 
-def test_a_unit_that_fails_while_the_node_is_watched_parks_it(rollout):
+def test_an_unrelated_unit_that_fails_while_the_node_is_watched_parks_no_node(rollout):
     lab = rollout.lab
-    rollout.change(soak="10min")
+    rollout.change(soak="15s")
     rollout.install_patch()
     running = rollout.wait_holder_in("soak")
     lab.on(running, ["systemd-run", "--unit=sick", "false"])
     try:
-        assert "sick.service" in rollout.wait_token("parked", 60)
+        rollout.wait_done()
+        assert lab.on(running, ["systemctl", "is-failed", "sick.service"]).stdout.strip() == "failed"
     finally:
         lab.on(running, ["systemctl", "reset-failed", "sick.service"])
-    lab.on(running, ["pcmk-kpatch", "abort"], timeout=120)
 
 
 def test_ordinary_spellings_are_read_and_the_words_of_a_check_reach_every_node(rollout):

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace PcmkKpatch.Core.Kernel;
 
 /// <summary>
@@ -83,8 +81,12 @@ public sealed record HealthProblem(string Why)
 }
 
 /// <summary>Compares this node's health with the baseline.</summary>
-public static partial class Health
+public static class Health
 {
+    // Only these decide. The units of your services count through their resources, and others through health_check.
+    private static readonly string[] s_clusterUnits =
+        ["corosync.service", "corosync-qdevice.service", "pacemaker.service", "sbd.service", "dlm.service"];
+
     /// <summary>
     /// Everything that went wrong since the baseline, the most useful first, because only some are shown.
     /// </summary>
@@ -117,7 +119,7 @@ public static partial class Health
         if (now.KernelLogWasOverwritten && IsLogOnlySource(before))
             problems.Add(new("the kernel log was partly overwritten before it was read, and no counter replaces it"));
 
-        var failed = now.FailedUnits.Except(before.FailedUnits).Where(unit => !UnrelatedUnit().IsMatch(unit)).ToList();
+        var failed = now.FailedUnits.Except(before.FailedUnits).Intersect(s_clusterUnits).ToList();
         if (failed.Count > 0)
             problems.Add(new($"systemd units failed: {string.Join(", ", failed)}"));
         if (now.CorosyncPauses.Count > 0)
@@ -143,22 +145,6 @@ public static partial class Health
     private static bool IsLogOnlySource(HealthBaseline before) =>
         (before.Warnings is null && (before.Taint & Taint.Warning) != 0)
         || (before.Oopses is null && (before.Taint & Taint.Oops) != 0);
-
-    // Any local user can make the first ones fail: systemd starts them for each user and each crashed program. If
-    // hundreds of programs crash at once, the socket fails, too. The next ones fail if a server on the network does not
-    // answer. Then come units that may fail at boot: the network was slow, or kdump has no image for a new kernel. The
-    // probe of SAPInstance starts SAP's units, although the file system with their program is not mounted:
-    // check_sapstartsrv() in heartbeat/SAPInstance. The last ones are podman's health checks, named after their
-    // container: hcUnitName() in libpod/healthcheck_linux.go. The first check runs when the container starts, often
-    // before its program is ready.
-    [GeneratedRegex(
-        @"^(user(-runtime-dir)?@\d+\.service|run-user-\d+.*\.mount|session-\w+\.scope|"
-            + @"(systemd-coredump|cockpit-session)@.*\.service|systemd-coredump\.socket|"
-            + @"(dnf-makecache|dnf-automatic|insights-client|apt-daily|fwupd-refresh)(-[\w-]+)?\.service|"
-            + @"([\w-]+-wait-online(@.+)?|kdump(-tools)?)\.service|"
-            + @"SAP[A-Z][A-Z0-9]{2}_\d\d\.service|"
-            + @"[0-9a-f]{64}(-startup)?(-[0-9a-f]+)?\.service)$")]
-    private static partial Regex UnrelatedUnit();
 }
 
 /// <summary>

@@ -6,8 +6,6 @@ namespace PcmkKpatch.Tests.Kernel;
 public sealed class HealthTests
 {
     private const ulong TaintedBefore = 1UL << 7 | 1UL << 9;
-    private const string TooShortId = "3f2a9c4be1d07856a4c3f2e1d0b9a8973f2a9c4be1d07856a4c3f2e1d0b9a89";
-    private const string ContainerId = TooShortId + "7";
 
     private static readonly HealthBaseline s_before = new()
     {
@@ -121,8 +119,16 @@ public sealed class HealthTests
     }
 
     [Test]
-    public void a_newly_failed_unit_is_a_problem() =>
-        Expect("systemd units failed: db.service", s_now with { FailedUnits = ["old.service", "db.service"] });
+    public void a_newly_failed_unit_of_the_cluster_is_a_problem([Values("corosync-qdevice", "sbd")] string name) =>
+        Expect($"systemd units failed: {name}.service", s_now with { FailedUnits = ["a.mount", $"{name}.service"] });
+
+    [Test]
+    public void a_unit_of_the_cluster_that_had_failed_before_is_ignored()
+    {
+        string[] units = ["sbd.service"];
+
+        Assert.That(Health.Check(s_before with { FailedUnits = units }, s_now with { FailedUnits = units }), Is.Empty);
+    }
 
     [Test]
     public void a_corosync_pause_is_a_problem() =>
@@ -130,44 +136,12 @@ public sealed class HealthTests
             "corosync was not scheduled for 2.5 s, almost its token timeout",
             s_now with { CorosyncPauses = [TimeSpan.FromSeconds(2.5), TimeSpan.FromSeconds(2.4)] });
 
+    [TestCase("logrotate.service")]
     [TestCase("user@1000.service")]
-    [TestCase("user-runtime-dir@1000.service")]
-    [TestCase("run-user-1000-gvfs.mount")]
-    [TestCase("session-c12.scope")]
-    [TestCase("systemd-coredump@3-4711-0.service")]
-    [TestCase("systemd-coredump.socket")]
-    [TestCase("cockpit-session@1-4711-1000.service")]
-    public void a_failed_unit_of_a_user_is_ignored(string unit) =>
-        Assert.That(Health.Check(s_before, s_now with { FailedUnits = ["old.service", unit] }), Is.Empty);
-
-    // Since version 5.1, podman adds a random number.
-    [TestCase(ContainerId + ".service")]
-    [TestCase(ContainerId + "-startup.service")]
-    [TestCase(ContainerId + "-4d65822107fcfd52.service")]
-    [TestCase(ContainerId + "-startup-4d65822107fcfd52.service")]
-    public void a_failed_health_check_of_a_container_is_ignored(string unit) =>
-        Assert.That(Health.Check(s_before, s_now with { FailedUnits = ["old.service", unit] }), Is.Empty);
-
-    [TestCase("NetworkManager-wait-online.service")]
-    [TestCase("systemd-networkd-wait-online.service")]
-    [TestCase("systemd-networkd-wait-online@eth0.service")]
-    [TestCase("kdump.service")]
-    [TestCase("kdump-tools.service")]
-    public void a_slow_network_or_a_missing_kdump_after_a_reboot_is_ignored(string unit) =>
-        Expect("systemd units failed: chronyd.service", s_now with { FailedUnits = ["chronyd.service", unit] });
-
-    [Test]
-    public void a_failed_unit_of_sap_is_ignored() =>
-        Assert.That(Health.Check(s_before, s_now with { FailedUnits = ["SAPS4H_20.service"] }), Is.Empty);
-
-    [TestCase("SAPS4H_20x.service")]
-    [TestCase(TooShortId + ".service")]
-    [TestCase("db-" + ContainerId + ".service")]
-    [TestCase("user@db.service")]
-    [TestCase("user-sync.service")]
-    [TestCase("session-store.service")]
-    public void a_failed_system_unit_with_a_similar_name_is_a_problem(string unit) =>
-        Expect($"systemd units failed: {unit}", s_now with { FailedUnits = [unit] });
+    [TestCase("SAPS4H_20.service")]
+    [TestCase("pacemaker-backup.service")]
+    public void any_other_failed_unit_is_ignored(string unit) =>
+        Assert.That(Health.Check(s_before, s_now with { FailedUnits = [unit] }), Is.Empty);
 
     [TestCase("WARNING: CPU: 1 PID: 77 at fs/namei.c:12 foo+0x1/0x2 [kpatch_1]")]
     [TestCase("WARNING: CPU: 1 PID: 77 at foo+0x1/0x2")]

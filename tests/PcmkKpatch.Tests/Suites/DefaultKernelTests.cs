@@ -211,13 +211,13 @@ public sealed class DefaultKernelTests
     }
 
     [Test]
-    public void a_unit_that_fails_at_boot_parks_the_node()
+    public void a_unit_of_the_cluster_that_fails_at_boot_parks_the_node()
     {
         var story = Story.WithNewKernel();
-        story.AtPhase(story.A, Phase.Rejoin, _ => story.A.Kernel.FailedUnits = ["chronyd.service"]);
+        story.AtPhase(story.A, Phase.Rejoin, _ => story.A.Kernel.FailedUnits = ["corosync-qdevice.service"]);
         story.UntilPhase(story.A, Phase.Parked);
 
-        Assert.That(story.A.Disk.Journal!.Reason, Does.Contain("chronyd.service"));
+        Assert.That(story.A.Disk.Journal!.Reason, Does.Contain("corosync-qdevice.service"));
     }
 
     [Test]
