@@ -35,7 +35,7 @@ public static partial class Catalogue
         RebootAdvice.AskVendor => "read your vendor's advisories for the kernel",
         RebootAdvice.RateCves => $"look up the open CVEs, and write their severities into {CveSeverities.File}. Or "
             + "reboot into the newest kernel",
-        RebootAdvice.InstallPatch => $"install the patch: {InstallPatch}",
+        RebootAdvice.InstallPatch => $"install the patch: {HowToInstallPatch}",
         RebootAdvice.InstallKernel => kernel is null ? FindKernel : $"update all nodes: {UpdateCommand}",
         RebootAdvice.Reboot => $"reboot the nodes, one at a time. With reboot=yes, pcmk-kpatch does that; {SeeKernels}",
         _ => null,

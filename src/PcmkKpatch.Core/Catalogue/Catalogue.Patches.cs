@@ -9,6 +9,9 @@ public static partial class Catalogue
 
     private const string OnRhel = " (RHEL: " + InstallPatch + ")";
 
+    /// <summary>No constant, because every public field is an issue.</summary>
+    public static string HowToInstallPatch => InstallPatch;
+
     private const string CopyAgain =
         "copy the file again, or install its package again: " + ReinstallPackage + " 'kpatch-patch-*'";
 
@@ -110,6 +113,10 @@ public static partial class Catalogue
 
     public static readonly IssueKind PatchQuarantinedElsewhere = new(
         "patch.quarantined-elsewhere", "{node} failed while {patch} was on probation", AllowPatch)
+    { ActionRequired = true, IsReportedElsewhere = true };
+
+    public static readonly IssueKind PatchRejected = new(
+        "patch.rejected", "the approved file rejects {patch}", "approve a newer patch on the test cluster")
     { ActionRequired = true, IsReportedElsewhere = true };
 
     public static readonly IssueKind PatchSameName = new(

@@ -9,7 +9,7 @@ public static class Blame
     private static IssueKind[] OfOtherNode =>
     [
         Catalogue.TokenParked, Catalogue.TokenHalted, Catalogue.TokenOverdue, Catalogue.TokenReboot,
-        Catalogue.TokenUpdate, Catalogue.PatchQuarantinedElsewhere,
+        Catalogue.TokenUpdate, Catalogue.PatchQuarantinedElsewhere, Catalogue.PatchRejected,
     ];
 
     /// <summary>The node whose failure has halted the rollout. Null if it is not halted.</summary>

@@ -37,7 +37,7 @@ public static class FleetChecks
     /// <summary>A patch that crashed one node is not loaded on any other (law 7).</summary>
     public static IEnumerable<Issue> CheckQuarantine(PatchModule module, IEnumerable<Quarantine> quarantines) =>
         quarantines.Where(one => module.IsBuild(one.Build))
-            .Select(one => Catalogue.PatchQuarantinedElsewhere.With(one.Node, module.Name));
+            .Select(one => one.ToIssue(module.Name));
 
     /// <summary>
     /// While a rehearsal is in progress, no patch is loaded anywhere: it would happen under the name of a rehearsal. A

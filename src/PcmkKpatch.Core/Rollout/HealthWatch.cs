@@ -28,7 +28,7 @@ internal sealed class HealthWatch(
         var problems = Health.Check(before, since, patch);
         if (run.Patch is { } own && holds.ReadLastKnownQuarantines().Contains(own.BuildId)
             && kernel.Read().HasInForce(own))
-            problems = [.. problems, new($"{own.Name} has crashed another node, and is quarantined")];
+            problems = [.. problems, new($"{own.Name} has been quarantined")];
         var unknown = since.Unknown.Count == 0 ? null : $"the node's health could not be read: {since.Unknown[0]}";
         return new HealthResult(problems, unknown, problems.Count == 0 ? before.After(since) : before);
     }

@@ -20,7 +20,9 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
             ports.Journal.Close(step.Run);
         else if (step.Run is not null && step.Run != entry.Run)
             step = Write(step, entry.Run);
-        return step with { PreviousRun = entry.Run };
+        // If this fails, the next step or worker tries again.
+        var rejected = Fact.Try(() => new Rejections(ports, clock).Apply(entry.Run)).OrNull();
+        return step with { PreviousRun = entry.Run, Rejected = rejected ?? [] };
     }
 
     /// <summary>

@@ -19,6 +19,9 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     /// <summary>Another node, or debug-start, reports the same already.</summary>
     public bool IsReportedElsewhere { get; init; }
 
+    /// <summary>What was quarantined in this step, because the approved file rejects it.</summary>
+    public IReadOnlyList<Quarantine> Rejected { get; init; } = [];
+
     /// <summary>The run before the step. Null if there was none.</summary>
     public Run? PreviousRun { get; init; }
 

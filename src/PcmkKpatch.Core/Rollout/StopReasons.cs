@@ -137,7 +137,7 @@ internal sealed class StopReasons(
     private Ending? FindQuarantine(Run run) =>
         run is { Evacuation: Evacuation.None, Rehearsal: null, NewKernel: not { IsRebootRequested: true } }
         && (run.Patch ?? run.NewKernel?.Patch) is { } patch && holds.ReadLastKnownQuarantines().Contains(patch.BuildId)
-            ? new Ending(Verdict.Refused, $"{patch.Name} has crashed another node, and is quarantined")
+            ? new Ending(Verdict.Refused, $"{patch.Name} has been quarantined")
             : null;
 
     private bool IsStillRequested(PackageUpdate update) =>

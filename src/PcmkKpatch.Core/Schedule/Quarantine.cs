@@ -12,6 +12,19 @@ public sealed record Quarantine(string Node, string Boot, string Patch, string B
     /// </summary>
     public const string Cleared = "cleared";
 
+    private const string Rejected = "rejected";
+
+    /// <summary>The approved file rejects the patch. No node of this cluster has crashed.</summary>
+    public bool IsRejection => Boot == Rejected;
+
+    /// <param name="patch">Its name, if you know a better one than <see cref="Patch"/>.</param>
+    public Issue ToIssue(string? patch = null) => IsRejection
+        ? Catalogue.PatchRejected.With(patch ?? Patch)
+        : Catalogue.PatchQuarantinedElsewhere.With(Node, patch ?? Patch);
+
+    public static Quarantine OfRejected(string patch, string build, DateTimeOffset since) =>
+        new("the test cluster", Rejected, patch, build, since);
+
     public string Text => $"node={CibText.Escape(Node)} boot={CibText.Escape(Boot)} patch={CibText.Escape(Patch)} "
         + $"build={CibText.Escape(Build)} since={CibText.Of(Since)}";
 

@@ -25,6 +25,7 @@ internal sealed class WorkerNotices(NodePorts ports, WorkerPorts worker, WorkerT
         var notices = LogStep(step);
         LogNewEvidence(step.Run);
         var quarantined = ports.Probation.TakeNewlyQuarantined().Select(one => Quarantined(one, step.Run)).ToList();
+        quarantined.AddRange(step.Rejected.Select(one => Quarantined(one, step.PreviousRun)));
         quarantined.ForEach(_log.Announce);
         notices.AddRange(quarantined);
         UpdateRequiredAction(step, notices);
@@ -125,6 +126,12 @@ internal sealed class WorkerNotices(NodePorts ports, WorkerPorts worker, WorkerT
             Run = run ?? ports.Journal.ReadLast(),
         };
     }
+
+    private Notice Quarantined(Quarantine rejected, Run? run) => new(
+        Event.PatchQuarantined, worker.Process.NameOfNode, $"{rejected.ToIssue().Why}, so it will not be loaded again")
+    {
+        Run = run,
+    };
 
     private void UpdateRequiredAction(StepResult step, List<Notice> notices)
     {

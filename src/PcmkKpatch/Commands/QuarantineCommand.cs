@@ -30,11 +30,12 @@ internal static class QuarantineCommand
         {
             if (clears)
                 records.Clear(one);
-            var crash = $"{one.Patch} (build {one.Build}): {one.Node} crashed with it, noted {TimeText.Utc(one.Since)}";
+            var cause = one.IsRejection ? "the approved file rejects it" : $"{one.Node} crashed with it";
+            var crash = $"{one.Patch} (build {one.Build}): {cause}, noted {TimeText.Utc(one.Since)}";
             Terminal.Print(clears ? $"{crash}. It can be loaded again" : crash);
         }
 
-        if (!clears && quarantines is [var first, ..])
+        if (!clears && quarantines.FirstOrDefault(one => !one.IsRejection) is { } first)
         {
             Terminal.Print($"To see how it crashed, run on {first.Node}: journalctl -k -b -1");
             Terminal.Print("Only if the patch was not the cause, allow it again: pcmk-kpatch quarantine --clear");

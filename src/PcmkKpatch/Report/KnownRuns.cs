@@ -152,7 +152,7 @@ internal sealed record KnownRuns
     // The run itself may have succeeded before the crash.
     private static string DescribeQuarantine(Quarantine one)
     {
-        var crash = Catalogue.PatchQuarantinedElsewhere.With(one.Node, one.Patch).Why;
+        var crash = one.ToIssue().Why;
         return $"{crash}, so no node loads it again. See: pcmk-kpatch status";
     }
 

@@ -215,18 +215,52 @@ public sealed class ApprovedTests
     }
 
     [Test]
-    public void a_patch_that_is_rejected_during_the_drain_is_not_loaded([Values] bool isReadable)
+    public void a_patch_is_not_loaded_if_the_file_becomes_unreadable_during_the_drain()
     {
         var story = new Story(s_following);
         Give(story, File(story, patch: 1));
-        var next = File(story, patch: null) with { Rejected = [ToApproved(SimDisk.Patch(1))] };
 
-        story.AtPhase(story.A, Phase.Drain, _ => story.A.Candidates.File = isReadable ? next.Text : null);
+        story.AtPhase(story.A, Phase.Drain, _ => story.A.Candidates.File = null);
         story.UntilFirstRunEnded();
 
-        Assert.That(story.A.Disk.Last!.RefusedBy, Is.EqualTo(isReadable ? "approved.other" : "approved.unreadable"));
+        Assert.That(story.A.Disk.Last!.RefusedBy, Is.EqualTo("approved.unreadable"));
         Assert.That(story.A.Kernel.View().InForce, Is.EqualTo("none"));
     }
+
+    [TestCase(Phase.Drain, Verdict.Refused)]
+    [TestCase(Phase.Soak, Verdict.Unhealthy)]
+    public void a_patch_that_is_rejected_during_a_run_ends_it_at_once(Phase phase, Verdict verdict)
+    {
+        var story = new Story(Parameters.Defaults with { Approved = s_following.Approved, Order = "nodea" });
+        Give(story, File(story, patch: 1));
+        story.UntilPhase(story.A, phase).A.Candidates.File = Rejecting(story).Text;
+
+        story.Until(() => story.A.Disk.Journal?.Verdict == verdict, "the run ends", TimeSpan.FromSeconds(10));
+
+        Assert.That(story.World.Nodes.Count(node => node.Kernel.View().InForce != "none"),
+            Is.EqualTo(phase == Phase.Soak ? 1 : 0));
+    }
+
+    [Test]
+    public void a_rejected_patch_that_is_in_force_is_reported_once_and_not_loaded_at_boot([Values(2, 3)] int nodes)
+    {
+        var story = new Story(Options with { Nodes = nodes });
+        Give(story, File(story, patch: 1));
+        story.UntilAllPatched().UntilEnded();
+
+        Give(story, Rejecting(story));
+        story.World.Run(TimeSpan.FromSeconds(25));
+        story.B.Reboot();
+        story.World.Run(s_some);
+
+        var notices = story.World.Nodes.SelectMany(node => node.Worker.Notices);
+        Assert.That(notices.Count(notice => notice.Event == Event.PatchQuarantined), Is.EqualTo(1));
+        Assert.That(story.A.Partition!.Cib.Quarantines.Single().ToIssue().Id, Is.EqualTo("patch.rejected"));
+        Assert.That(story.B.Kernel.View().InForce, Is.EqualTo("none"));
+    }
+
+    private static Approval Rejecting(Story story) =>
+        File(story, patch: null) with { Rejected = [ToApproved(SimDisk.Patch(1))] };
 
     [Test]
     public void no_node_is_rebooted_into_a_kernel_that_is_not_approved([Values] bool isReadable)
