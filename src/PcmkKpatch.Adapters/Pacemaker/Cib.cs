@@ -52,6 +52,14 @@ internal sealed class Cib
 
     public CibResource? FindPrimitive(string id) => Primitives.FirstOrDefault(primitive => primitive.Id == id);
 
+    /// <summary>The timeout of an operation. If rules choose among several defaults, the longest one counts.</summary>
+    public TimeSpan GetTimeout(string resource, string operation)
+    {
+        var own = FindPrimitive(resource)?.Operations.FirstOrDefault(one => one.Name == operation)?.Timeout;
+        var texts = own is { Length: > 0 } ? [own] : _operationDefaults.All("timeout");
+        return texts.Max(text => TimeText.ParseDuration(text, TimeSpan.FromDays(30))) ?? TimeSpan.FromSeconds(20);
+    }
+
     /// <summary>How this agent, the shared storage and the cluster are configured.</summary>
     public ClusterConfig GetClusterConfig()
     {

@@ -302,14 +302,7 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
 
     public IReadOnlyList<MoveConstraint> MoveConstraints() => _cib.Value.GetMoveConstraints();
 
-    /// <summary>The stop timeout of each resource, as it stands in the CIB. Empty if none is set.</summary>
-    public List<(string Resource, string Timeout)> StopTimeouts()
-    {
-        var defaults = Config().OperationDefaults;
-        OperationDefinition StopOf(CibResource resource) =>
-            resource.Operations.FirstOrDefault(operation => operation.Name == "stop") ?? new() { Name = "stop" };
-        return [.. _cib.Value.Primitives.Select(one => (one.Id, StopOf(one).WithDefaults(defaults).Timeout))];
-    }
+    public MoveTimes MoveTimes(string node) => Core.Cluster.MoveTimes.Of(Drain(node), _cib.Value.GetTimeout);
 
     public IReadOnlyList<CloneOrder> CloneOrders() => _cib.Value.GetCloneOrders();
 

@@ -82,15 +82,6 @@ public static partial class Catalogue
         "find the cause, then run: pcs resource cleanup {resource}")
     { IsSettable = true, Level = GateLevel.Warn };
 
-    public static readonly IssueKind DrainStopTimeout = new(
-        "drain.stop-timeout",
-        "the stop of {resources} may take up to {time}, but a drain is taken back after {limit} (drain_timeout)")
-    {
-        Command = "pcs resource update kpatch drain_timeout={minutes}min",
-        Severity = Severity.Warning,
-        Level = GateLevel.Warn,
-    };
-
     public static readonly IssueKind DrainUnknown = new(
         "drain.unknown", "it is unknown whether every resource can move away: {reason}", "see: crm_mon");
 

@@ -70,6 +70,15 @@ internal sealed class ParameterReader(Func<string, string?> value)
         return TimeSpan.Zero;
     }
 
+    /// <summary>True if you have not set it. Then its default is not stored either.</summary>
+    public bool LeaveUnset(Parameter parameter)
+    {
+        var isUnset = string.IsNullOrEmpty(value(parameter.Name));
+        if (isUnset)
+            Plain[parameter.Name] = "";
+        return isUnset;
+    }
+
     /// <param name="parameter">The parameter.</param>
     /// <param name="words">Its choices.</param>
     /// <param name="ifTrue">What any word for "yes" means. Null if that is not clear.</param>

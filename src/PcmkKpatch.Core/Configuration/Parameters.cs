@@ -28,6 +28,9 @@ public static class Parameters
 
     private const string Package = "package";
 
+    private const string Grows = " If you do not set it, it is the sum of the timeouts of the cluster's operations for "
+        + "that, but at least the default.";
+
     // How each choice is written, the default first. Enum.GetNames is slow: it would take a tenth of a monitor's time.
     private static readonly (Loader, string)[] s_loaders =
         [(Loader.Auto, "auto"), (Loader.Kpatch, "kpatch"), (Loader.Kernel, "kernel")];
@@ -61,8 +64,7 @@ public static class Parameters
         "drain_timeout", "10min", "time limit for draining a node",
         "How long it may take until no resource is active on the node, not counting live migrations. If it takes "
         + "longer, the node returns to service without the patch and tries again after retry_delay. After three such "
-        + "runs in a row, the rollout halts. If the live migrations of a node take longer than half an hour, set this "
-        + "to at least that time. Otherwise the other nodes report that the run takes too long." + Times);
+        + "runs in a row, the rollout halts." + Grows + Times);
 
     private static readonly Parameter s_transitionTimeout = new(
         "transition_timeout", "60s", "time limit for the kernel's patch transition",
@@ -73,9 +75,9 @@ public static class Parameters
     private static readonly Parameter s_soak = new(
         "soak", "60s", "how long a patched node is checked before it returns to service",
         "How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a "
-        + "warning or an oops, a systemd unit fails, corosync is not scheduled in time, or health_check fails; see "
-        + "rollback. Once in a rollout, the second node also waits that long while the first one carries services "
-        + "with the patch. 0: check once." + Times);
+        + "warning or an oops, a part of the cluster software fails, corosync is not scheduled in time, or "
+        + "health_check fails; see rollback. A node also waits that long while its services run with the patch for "
+        + "the first time. 0: check once." + Times);
 
     private static readonly Parameter s_healthCheck = new(
         "health_check", "", "your own program that checks a node's health",
@@ -94,7 +96,7 @@ public static class Parameters
         "confirm_timeout", "10min", "time limit until all resources are active again",
         "How long it may take, after the node left standby, until all resources that were active before are active "
         + "again. This includes shared storage (GFS2, OCFS2, shared LVM). If it takes longer, the rollout halts."
-        + Times);
+        + Grows + Times);
 
     private static readonly Parameter s_pause = new(
         "pause", "0", "how long a patched node is checked with its resources before the next node starts",
@@ -291,12 +293,14 @@ public static class Parameters
         Loader = reader.Choice(s_loader, s_loaders),
         Drain = reader.Choice(s_drain, s_drains, ifTrue: DrainMode.Standby, ifFalse: DrainMode.None),
         DrainTimeout = reader.Duration(s_drainTimeout, leastSeconds: 1),
+        DrainTimeoutGrows = reader.LeaveUnset(s_drainTimeout),
         TransitionTimeout = reader.Duration(s_transitionTimeout, leastSeconds: 1),
         Soak = reader.Duration(s_soak, leastSeconds: 0),
         HealthCheck = reader.Program(s_healthCheck),
         // "true" does not say that the node may be rebooted.
         Rollback = reader.Choice(s_rollback, s_rollbacks, ifFalse: Rollback.None),
         ConfirmTimeout = reader.Duration(s_confirmTimeout, leastSeconds: 1),
+        ConfirmTimeoutGrows = reader.LeaveUnset(s_confirmTimeout),
         Pause = reader.Duration(s_pause, leastSeconds: 0),
         Persist = reader.Choice(s_persist, s_persists, ifTrue: Persist.Auto, ifFalse: Persist.No),
         Reboot = reader.Choice(s_reboot, s_reboots, ifTrue: KernelReboot.Yes, ifFalse: KernelReboot.No),

@@ -32,6 +32,9 @@ public sealed record Policy
 
     public required TimeSpan DrainTimeout { get; init; }
 
+    /// <summary>You have not set it, so longer timeouts of the resources count instead.</summary>
+    public bool DrainTimeoutGrows { get; init; }
+
     public required TimeSpan TransitionTimeout { get; init; }
 
     public TimeSpan Soak { get; init; }
@@ -42,6 +45,9 @@ public sealed record Policy
     public Rollback Rollback { get; init; }
 
     public required TimeSpan ConfirmTimeout { get; init; }
+
+    /// <inheritdoc cref="DrainTimeoutGrows"/>
+    public bool ConfirmTimeoutGrows { get; init; }
 
     public TimeSpan Pause { get; init; }
 
@@ -84,7 +90,8 @@ public sealed record Policy
     /// <summary>
     /// Longer than any run takes if nothing is wrong: the limits of all phases with a trial under load, the package
     /// manager's and the loader's, and a reserve. After this time the worker that holds the token must be hanging. It
-    /// cannot report that itself, because the agent is stopped on a node in standby.
+    /// cannot report that itself, because the agent is stopped on a node in standby. A run that waits longer for slow
+    /// resources writes its token anew.
     /// </summary>
     public TimeSpan LongestRun => DrainTimeout + TransitionTimeout + (2 * Soak) + (2 * ConfirmTimeout) + Pause
         + TimeSpan.FromMinutes(30) + (Reboot == KernelReboot.No ? TimeSpan.Zero : LongestBoot)

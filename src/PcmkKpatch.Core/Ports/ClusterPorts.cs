@@ -95,6 +95,8 @@ public interface IImpactForecast
 
     Forecast Loss(string node);
 
+    MoveTimes MoveTimes(string node);
+
     /// <summary>What the scheduler plans now, and what it would plan if that node was not in standby.</summary>
     /// <param name="node">The drained node.</param>
     /// <param name="attributes">

@@ -100,7 +100,7 @@ public sealed partial class NodeRun
         }
 
         return IsOverdue(run)
-            ? Fail(run, Verdict.DrainFailed, $"not drained after {Seconds(run.Policy.DrainTimeout)}: {issue.Why}")
+            ? Fail(run, Verdict.DrainFailed, $"not drained after {Seconds(run.DrainLimit)}: {issue.Why}")
             : StepResult.Wait(run, PollWhileMoving(Elapsed(run)), issue.Why);
     }
 
@@ -275,7 +275,7 @@ public sealed partial class NodeRun
 
     private StepResult GiveUpWaiting(Run run, string missing)
     {
-        var reason = $"resources did not return within {Seconds(run.Policy.ConfirmTimeout)}: {missing}";
+        var reason = $"resources did not return within {Seconds(run.ConfirmLimit)}: {missing}";
         run = run with { HasMissingResources = true };
         return run.Verdict.Halts()
             ? Fail(run, run.Verdict, $"{run.Reason}; {reason}")
@@ -297,7 +297,7 @@ public sealed partial class NodeRun
     // What was left of drain_timeout when the run entered its phase.
     private static TimeSpan TimeLeftToDrain(Run run)
     {
-        var left = run.Policy.DrainTimeout - (run.PhaseSince - (run.DrainSince ?? run.PhaseSince));
+        var left = run.DrainLimit - (run.PhaseSince - (run.DrainSince ?? run.PhaseSince));
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 }

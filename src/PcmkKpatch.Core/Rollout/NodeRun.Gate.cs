@@ -146,9 +146,13 @@ public sealed partial class NodeRun
     private Run WithBaselines(Run run, ClusterView view)
     {
         var locks = run.Drain == DrainMode.None ? [] : ports.Lockspaces.Read().Uses();
+        var grows = run.Drain != DrainMode.None && (run.Policy.DrainTimeoutGrows || run.Policy.ConfirmTimeoutGrows);
         return run with
         {
             DrainSince = Now.Uptime,
+            MoveTimes = grows && Fact.Try(() => ports.Forecast.MoveTimes(run.Node)).IsKnown(out var times, out _)
+                ? times
+                : default,
             IsStandbyPending = !RowOf(Phase.Standby).IsSkipped(run),
             NodeBaseline = [.. view.Nodes.Where(node => !node.IsLost).Select(node => node.Name)],
             AttributeBaseline = NeededNode.FindAttributes(view),

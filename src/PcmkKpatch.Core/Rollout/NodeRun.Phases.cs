@@ -130,7 +130,7 @@ public sealed partial class NodeRun
         new(Phase.Confirm, (on, run) => on.Confirm(run))
         {
             IsSkipped = run => run.IsReleaseRetry,
-            Limit = (_, run) => run.Policy.ConfirmTimeout,
+            Limit = (_, run) => run.ConfirmLimit,
             IfOverdue = (on, run, overdue) => on.GiveUpWaiting(run, overdue.Error),
             IsPublishedAtOnce = true,
         },

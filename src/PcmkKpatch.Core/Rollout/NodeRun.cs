@@ -47,6 +47,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             return Steer(run);
         try
         {
+            RenewToken(run);
             return RowOf(run.Phase).Step(this, run);
         }
         catch (ToolFailedException e)
@@ -55,6 +56,20 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
                 return end;
             throw;
         }
+    }
+
+    // The other nodes report a token that is older than any run takes. They do not know how slow the resources may be.
+    private void RenewToken(Run run)
+    {
+        var isSlow = run.Phase switch
+        {
+            Phase.Drain => Elapsed(run) > run.Policy.DrainTimeout,
+            Phase.Confirm => Elapsed(run) > run.Policy.ConfirmTimeout,
+            _ => false,
+        };
+        if (isSlow && !IsOverdue(run) && ports.Tokens.Read() is { State: TokenState.Held } token
+            && token.IsHeldBy(run.Node, run.Id) && token.IsOlderThan(s_tokenRenewal, Now.Wall))
+            _ = ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, token.Boot, Now.Wall, token.Use, token.Build));
     }
 
     // First ask whether the run may continue. An abort works even if the cluster cannot be read.
@@ -139,6 +154,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private TimeSpan? FindLimit(Run run) => RowOf(run.Phase).Limit(this, run);
 
     private static readonly TimeSpan s_minute = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_tokenRenewal = TimeSpan.FromMinutes(20);
 
     // How soon to read again: after a change of our own, if something is in progress, and if it may take forever.
     private static readonly TimeSpan s_readBack = TimeSpan.FromMilliseconds(100);

@@ -162,6 +162,18 @@ public sealed record Run
     /// </summary>
     public TimeSpan? DrainSince { get; init; }
 
+    /// <summary>What the timeouts of the resources allow. Zero before the drain.</summary>
+    public MoveTimes MoveTimes { get; init; }
+
+    [JsonIgnore]
+    public TimeSpan DrainLimit =>
+        Policy.DrainTimeoutGrows && MoveTimes.Drain > Policy.DrainTimeout ? MoveTimes.Drain : Policy.DrainTimeout;
+
+    [JsonIgnore]
+    public TimeSpan ConfirmLimit => Policy.ConfirmTimeoutGrows && MoveTimes.Return > Policy.ConfirmTimeout
+        ? MoveTimes.Return
+        : Policy.ConfirmTimeout;
+
     /// <summary>
     /// How many runs in a row, this one included, drained this node without a load. After <see
     /// cref="MostFailedDrains"/> the rollout halts, because each attempt moves the resources.
@@ -217,6 +229,9 @@ public sealed record Run
     /// <summary>How far the run is with the release of its token.</summary>
     public TokenRelease TokenRelease { get; init; }
 
+    /// <summary>The run has halted the rollout, and is no rehearsal.</summary>
+    public bool HasHalted { get; init; }
+
     /// <summary>The run had ended before, and only releases the token once more. Its verdict stays.</summary>
     public bool IsReleaseRetry { get; init; }
 
@@ -255,7 +270,7 @@ public sealed record Run
         last is { TimeTaken: { } time } && last.NewKernel is not null == withReboot
         // If it took longer, its worker was stopped for a while, or the clock was set. But a drain may take longer,
         // because it waits for live migrations.
-        && time - (last.DrainRecord?.DrainTime ?? TimeSpan.Zero) <= policy.LongestRun;
+        && time - (last.DrainRecord?.DrainTime ?? TimeSpan.Zero) <= policy.LongestRun + last.MoveTimes.Return;
 
     private static TimeSpan EstimateFirst(Policy policy, bool withReboot) =>
         policy.TransitionTimeout + policy.Soak + TimeSpan.FromMinutes(withReboot ? 30 : 10);

@@ -168,9 +168,6 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
     {
         List<Issue> Find() => [.. preflight.Find(Scope.Cluster)];
         issues.AddRange(OrIssue(Find, Catalogue.PlanFailed, issues) ?? []);
-        // Other checks report a CIB that cannot be read.
-        var timeouts = FactReader.Try(snapshot.StopTimeouts).OrNull() ?? [];
-        issues.AddRange(StopTimeoutChecks.Check(timeouts, preflight.Cluster, preflight.Policy));
         if (asked is not null && preflight.Cluster.Node(asked) is null)
             issues.Add(Catalogue.PlanNoNode.With(asked));
     }

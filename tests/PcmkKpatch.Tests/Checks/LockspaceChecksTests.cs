@@ -333,6 +333,8 @@ public sealed class LockspaceChecksTests
         public IEnumerable<Forecast> DrainEach(IEnumerable<string> nodes) =>
             throw new AssertionException(nameof(DrainEach));
 
+        public MoveTimes MoveTimes(string node) => default;
+
         public Forecast Loss(string node) => throw new AssertionException(nameof(Loss));
 
         public IReadOnlyList<MoveConstraint> MoveConstraints() => throw new AssertionException(nameof(MoveConstraints));

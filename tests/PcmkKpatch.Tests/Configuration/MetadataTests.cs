@@ -40,7 +40,7 @@ public sealed class MetadataTests
     public void the_agent_accepts_every_default() =>
         Assert.That(
             Parameters.Parse(name => Parameters.All.Single(p => p.Name == name).Default, out _),
-            Is.EqualTo(Parameters.Defaults));
+            Is.EqualTo(Parameters.Defaults with { DrainTimeoutGrows = false, ConfirmTimeoutGrows = false }));
 
     [Test]
     public void every_action_is_declared_with_a_timeout()

@@ -12,6 +12,14 @@ internal sealed partial class SimResources
 
     public TimeSpan TimeToMonitorByHand { get; set; }
 
+    /// <summary>Resources whose operations may take an hour each.</summary>
+    public List<string> Slow { get; } = [];
+
+    /// <summary>Resources whose start has not ended yet.</summary>
+    public List<string> StillStarting { get; } = [];
+
+    public TimeSpan TimeoutOf(string id) => Slow.Contains(id) ? TimeSpan.FromHours(1) : TimeSpan.FromSeconds(20);
+
     /// <summary>In the worst case, its monitor has just run.</summary>
     public void Kill(SimNode node, string id)
     {

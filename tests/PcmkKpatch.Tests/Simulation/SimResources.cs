@@ -243,7 +243,8 @@ internal sealed partial class SimResources(World world)
     {
         foreach (var resource in Configured)
         {
-            if (!IsWanted(partition, resource) || !IsManaged(partition, resource))
+            if (!IsWanted(partition, resource) || !IsManaged(partition, resource)
+                || StillStarting.Contains(resource.Id))
                 continue;
             var action =
                 resource.Kind == ResourceKind.Primitive

@@ -38,6 +38,8 @@ internal class ForwardingForecast(IImpactForecast inner) : IImpactForecast
 
     public IEnumerable<Forecast> DrainEach(IEnumerable<string> nodes) => inner.DrainEach(nodes);
 
+    public virtual MoveTimes MoveTimes(string node) => inner.MoveTimes(node);
+
     public virtual Forecast Loss(string node) => inner.Loss(node);
 
     public virtual ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>

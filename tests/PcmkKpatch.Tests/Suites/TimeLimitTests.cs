@@ -6,6 +6,45 @@ namespace PcmkKpatch.Tests.Suites;
 /// <summary>The time limits of a run hold even if a tool keeps failing.</summary>
 public sealed class TimeLimitTests
 {
+    [TestCase(2, Phase.Drain)]
+    [TestCase(3, Phase.Drain)]
+    [TestCase(3, Phase.Confirm)]
+    public void by_default_a_database_may_take_as_long_as_its_own_timeouts_allow(int nodes, Phase phase)
+    {
+        var story = WithSlowDatabase(nodes, Parameters.Defaults);
+        var resources = story.World.Cluster.Resources;
+        var stuck = phase == Phase.Drain ? resources.WillNotStop : resources.StillStarting;
+        story.AtPhase(story.A, phase == Phase.Drain ? Phase.Gate : Phase.Soak, _ => stuck.Add("db"));
+        story.UntilPhase(story.A, phase).World.Run(TimeSpan.FromMinutes(100));
+        Assert.That(story.A.Disk.Journal?.Phase, Is.EqualTo(phase));
+
+        stuck.Clear();
+        story.World.Cluster.Changed(story.A.Partition!);
+
+        story.UntilFirstRunEnded().ExpectEnd(Verdict.Patched, TokenState.Free);
+        Assert.That(story.B.Agent.Notices, Is.Empty, "no node reports the run as overdue");
+    }
+
+    [Test]
+    public void a_limit_that_you_set_holds_even_if_it_is_the_default()
+    {
+        var text = Parameters.Text(name => name == "drain_timeout" ? "10min" : null);
+        var story = WithSlowDatabase(nodes: 2, Parameters.FromText(text, out _)!);
+        story.World.Cluster.Resources.WillNotStop.Add("db");
+
+        story.Until(() => story.A.Disk.Last is not null, "the drain is taken back", TimeSpan.FromMinutes(12));
+
+        story.ExpectEnd(Verdict.DrainFailed, TokenState.Free);
+        Assert.That(story.A.Disk.Last!.Policy.ConfirmTimeoutGrows);
+    }
+
+    private static Story WithSlowDatabase(int nodes, Policy policy)
+    {
+        var story = new Story(new WorldOptions { Nodes = nodes, Policy = policy });
+        story.OnlyPatch(story.A).World.Cluster.Resources.Slow.Add("db");
+        return story;
+    }
+
     // Resources were created since the token was taken, and the disk is full.
     [Test]
     public void a_record_that_cannot_be_written_at_the_gate_releases_the_token()

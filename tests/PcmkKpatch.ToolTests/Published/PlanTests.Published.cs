@@ -33,16 +33,6 @@ internal sealed partial class PlanTests
         Assert.That(Ids(Json("--node", "n1"), 1), Is.EqualTo((string[])["drain.stranded"]));
     }
 
-    [Test]
-    public void a_stop_that_may_outlast_the_drain_is_a_warning()
-    {
-        _cib.Add(
-            "configuration/resources/primitive",
-            "<operations><op id=\"slow\" name=\"stop\" interval=\"0\" timeout=\"2h\"/></operations>");
-
-        Assert.That(Plan().Output, Does.Match(@"\nWarning  the stop of web .*\(drain\.stop-timeout\)\n"));
-    }
-
     // The simulations go on until the first lines are there.
     [Test]
     public void the_nodes_are_printed_before_any_simulation_has_ended()
