@@ -189,6 +189,8 @@ internal sealed class Agent(ILogger log)
     {
         // Pacemaker first links the old CIB to a backup, which starts this. The new one follows a moment later.
         Thread.Sleep(TimeSpan.FromMilliseconds(300));
+        if (Attempt.Run(Permission.EndIfAgentWasDeleted) is { } notEnded)
+            log.Warn($"it is unknown whether the agent was deleted, so the rollout stays allowed: {notEnded}");
         if (Attempt.Run(SummaryFolder.CopyNews) is { } failure)
             log.Warn($"the runs that the nodes have published were not copied: {failure}");
         var host = new ThisHost(CrmNode.LocalName);

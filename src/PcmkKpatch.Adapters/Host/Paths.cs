@@ -98,6 +98,9 @@ internal static class Paths
     /// <summary>A hash of each published history that is copied to <see cref="Summaries"/>.</summary>
     public const string Copied = Runtime + "/copied";
 
+    /// <summary>Its time says up to when pcmk-kpatch-wake.service has seen the versions of the CIB.</summary>
+    public const string Woken = Runtime + "/woken";
+
     /// <summary>Written when this node begins to check itself. Its time says when the next check is due.</summary>
     public const string SelfChecked = Runtime + "/self-checked";
 

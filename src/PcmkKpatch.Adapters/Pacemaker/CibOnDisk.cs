@@ -59,13 +59,13 @@ internal static class CibOnDisk
         return values;
     }).OrNull() ?? [];
 
-    /// <summary>
-    /// The same for the last 100 versions of the file. Pacemaker keeps them beside it: see cib_file_backup() in
-    /// lib/cib/cib_file.c.
-    /// </summary>
+    /// <summary>The same for the backups.</summary>
     public static IEnumerable<string> ReadFormerValues(string prefix) =>
-        (FactReader.Try(() => Directory.GetFiles(Folder, "cib-*.raw")).OrNull() ?? [])
-            .SelectMany(file => ReadValues(prefix, file));
+        ListBackups().SelectMany(file => ReadValues(prefix, file));
+
+    /// <summary>The last 100 versions of the file: see cib_file_backup() in lib/cib/cib_file.c.</summary>
+    public static string[] ListBackups() =>
+        FactReader.Try(() => Directory.GetFiles(Folder, "cib-*.raw")).OrNull() ?? [];
 
     /// <summary>
     /// True if Pacemaker has stopped writing the file. After one failed write, for example to a full disk, it does not

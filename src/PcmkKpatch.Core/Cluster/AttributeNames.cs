@@ -14,6 +14,12 @@ public static class AttributeNames
     /// <summary>What the node found when it last checked itself. Private, too.</summary>
     public const string Findings = "kpatch-findings";
 
+    /// <summary>The finding that the node lacks a patch, if it does. Private, too.</summary>
+    public const string Lacks = "kpatch-lacks";
+
+    /// <summary>The id of the node's last run, if that has halted the rollout. Private, too.</summary>
+    public const string Halt = "kpatch-halt";
+
     /// <summary>In a trial under load: the question of the waiting node, or the answer to it. Private, too.</summary>
     public const string Trial = "kpatch-trial";
 

@@ -179,6 +179,12 @@ public sealed partial class NodeRun
 
     private StepResult TakeToken(Run run, Token? token, ClusterView view, IReadOnlyList<DueTask> due)
     {
+        if (token is not null && new Halts(ports.Halts).FindLost(Now.Wall) is { } halted)
+        {
+            _ = ports.Tokens.Swap(token, halted);
+            return StepResult.Wait(run, s_readBack, $"{halted.Node}: {halted.Reason}");
+        }
+
         // Journal the run before it takes the token. The baseline is the largest part of the record, so the journal has
         // enough space for it later. And if the worker is killed right after it took the token, it knows its run.
         ports.Journal.Write(run with { ResourceBaseline = Baseline.Of(view) });

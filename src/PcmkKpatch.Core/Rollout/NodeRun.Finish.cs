@@ -179,9 +179,20 @@ public sealed partial class NodeRun
         new UpdatePreparation(ports, clock).NoteEnd(run);
         var after = FindNextToken(run, token);
         var ended = run with { Ended = Now.Wall, TimesPostponed = Retries.CountTimesPostponed(run) };
+        if (run is { Rehearsal: null, IsReleaseRetry: false })
+            ended = PublishHalt(ended, after);
         return ports.Tokens.Release(token, after, ended)
             ? StepResult.Wait(ended with { TokenRelease = TokenRelease.Begun }, s_readBack, "releasing the token")
             : StepResult.Wait(run, s_readBack, "the token was changed at the same moment; trying again");
+    }
+
+    // If this fails, the token is released all the same. The next worker publishes it.
+    private Run PublishHalt(Run run, Token? token)
+    {
+        var hasHalted = token is { State: TokenState.Halted } && !run.Verdict.IsSuccess();
+        if (hasHalted || ports.Journal.ReadLast() is { HasHalted: true })
+            _ = Failures.Catch(() => ports.Halts.Publish(hasHalted ? run.Id : ""));
+        return run with { HasHalted = hasHalted };
     }
 
     private Token? FindNextToken(Run run, Token? token)

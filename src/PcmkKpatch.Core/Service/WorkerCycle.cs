@@ -29,6 +29,8 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         _publishing.PublishQuarantines();
         if (Failures.Catch(ReportPatchNotRestored) is { } failure)
             worker.Log.NotPublished(failure);
+        // At boot, the cluster may not run yet. Then the agent's start brings another worker.
+        _ = Failures.Catch(() => new Halts(ports.Halts).PublishAgain(ports.Journal.ReadLast()));
     }
 
     /// <returns>How long to wait before the next call. Null if the process ends.</returns>

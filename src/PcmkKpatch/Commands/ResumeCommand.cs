@@ -21,6 +21,7 @@ internal sealed class ResumeCommand(ICluster cluster, ITokenStore tokens, IHost 
         var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest, FindIgnored);
         if (plan.Refusal is { } refusal)
             return Terminal.Refuse(refusal);
+        new Halts(new CibHalts()).Resume(token);
         if (plan.Next is null)
             return Report("The rollout is not halted", isHalted: false);
         if (plan.Cancels is { } request)

@@ -50,6 +50,9 @@ internal sealed record CibConfiguration
     /// <summary>The requested update, or null.</summary>
     public UpdateRequest? Update { get; init; }
 
+    /// <summary>The runs that "resume" has named.</summary>
+    public IReadOnlyList<string> Resumed { get; init; } = [];
+
     /// <summary>Resources with target-role=Stopped.</summary>
     public ImmutableHashSet<string> Disabled { get; init; } = [];
 

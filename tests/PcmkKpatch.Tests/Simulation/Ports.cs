@@ -29,7 +29,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     public NodePorts All => new(
         this, this, this, this, this, this, this, this, this, this,
-        this, this, this, this, this, this, this, this, this, this);
+        this, this, this, this, this, this, this, this, this, this, this, this);
 
     public static NodePorts Of(World world, SimNode node) => new SimPorts(world, node).All;
 
@@ -123,6 +123,9 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     IEnumerable<Forecast> IImpactForecast.DrainEach(IEnumerable<string> nodes) =>
         nodes.Select(name => Call("Forecast.DrainEach", () => world.Cluster.Forecast.Without(node, name)));
+
+    MoveTimes IImpactForecast.MoveTimes(string name) => Call("Forecast.MoveTimes", () =>
+        MoveTimes.Of(world.Cluster.Forecast.Without(node, name), (id, _) => world.Cluster.Resources.TimeoutOf(id)));
 
     Forecast IImpactForecast.Loss(string name) =>
         Call("Forecast.Loss", () => world.Cluster.Forecast.Without(node, name));

@@ -132,6 +132,7 @@ internal sealed class SimAdmin(World world)
         Quarantines = c.Quarantines,
         Rehearsal = c.Rehearsal,
         Histories = c.Histories,
+        Resumed = c.Resumed,
     });
 
     /// <summary>
@@ -237,6 +238,8 @@ internal sealed class SimAdmin(World world)
                 () => VersionChecks.FindIgnoredParameter(token, ports.Cluster, ports.Forecast.Config));
             if (plan.Cancels is not null)
                 CancelRehearsal();
+            if (plan.Refusal is null)
+                new Halts(ports.Halts).Resume(token);
             ChangeToken(partition, plan.Next);
         }
     }

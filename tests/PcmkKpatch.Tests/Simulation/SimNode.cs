@@ -184,6 +184,10 @@ internal sealed partial class SimNode
     /// <summary>The private attribute with its question or answer in a trial under load.</summary>
     public string TrialMessage { get; set; } = "";
 
+    public string PublishedHalt { get; set; } = "";
+
+    public List<Issue> SetupIssues { get; } = [];
+
     /// <summary>The private attribute with the progress of its run.</summary>
     public string Progress { get; set; } = "";
 

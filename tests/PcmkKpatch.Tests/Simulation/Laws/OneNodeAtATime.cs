@@ -41,13 +41,21 @@ internal sealed class OneNodeAtATime(World world) : Law(world)
             to.State == TokenState.Held
             && (from.State == TokenState.Parked || from.IsReboot != to.IsReboot)
             && from.IsHeldBy(node.Name, run ?? "") && to.IsHeldBy(node.Name, run ?? "");
+        // The holder waits for slow resources, and says that it is still at work.
+        var renews = from.IsHeldBy(node.Name, run ?? "") && to.Time > from.Time
+            && node.Disk.Journal?.Phase is Phase.Drain or Phase.Confirm
+            && to.Text == from.Text.Replace(from.Since, to.Since, StringComparison.Ordinal);
         // It lets another node begin.
         var chooses = from.State == TokenState.Free && to is { State: TokenState.Free, Next: not null }
             && node.Disk.Journal?.Phase == Phase.Acquire;
         // An older node would ignore a parameter.
         var stopsOlder = from.State == TokenState.Free && to.State == TokenState.Halted
             && node.Disk.Journal?.Phase == Phase.Acquire && World.Nodes.Exists(other => other.IsOldVersion);
-        if (!takes && !leaves && !parksAgain && !halts && !reboots && !chooses && !stopsOlder)
+        // An old configuration has replaced the halt of a node's last run.
+        halts |= from.State == TokenState.Free && to.State == TokenState.Halted
+            && node.Disk.Journal?.Phase == Phase.Acquire && World[to.Node].PublishedHalt == to.Run
+            && !partition.Cib.Configuration.Resumed.Contains(to.Run);
+        if (!takes && !leaves && !parksAgain && !halts && !reboots && !renews && !chooses && !stopsOlder)
             Violated($"{node} in run {run} changes the token from '{from}' to '{to}'");
         if (leaves && to.State != TokenState.Parked)
             _changing.Remove(node);
