@@ -190,6 +190,8 @@ fi
 %{_unitdir}/multi-user.target.wants/pcmk-kpatch-restore.service
 %{_unitdir}/pcmk-kpatch-metrics.service
 %{_unitdir}/pcmk-kpatch-metrics.timer
+%{_unitdir}/pcmk-kpatch-check.service
+%{_unitdir}/pcmk-kpatch-check.timer
 %{_unitdir}/pcmk-kpatch-wake.path
 %{_unitdir}/pcmk-kpatch-wake.service
 %dir %{_unitdir}/kpatch.service.d

@@ -11,7 +11,8 @@ public static partial class Catalogue
     public static readonly IssueKind DiskFull = new(
         "disk.full",
         "only {free} MiB are free in {folder}, so a run cannot start",
-        "free some space; see: df -h; du -xh --max-depth=1 /var");
+        "free some space; see: df -h; du -xh --max-depth=1 /var")
+    { ActionRequired = true };
 
     public static readonly IssueKind DiskSpace = new(
         "disk.space",
@@ -25,8 +26,9 @@ public static partial class Catalogue
 
     public static readonly IssueKind UpdaterEnabled = new(
         "updater.enabled",
-        "{unit} installs packages automatically. If one of them is a live patch, it is loaded at once, on a "
-            + "node with active resources")
+        "{unit} installs packages while this node is in service. That can restart Pacemaker, and replaces the "
+            + "libraries of running services",
+        "disable it, and use pcmk-kpatch update instead")
     { Command = "systemctl disable --now {unit}", Severity = Severity.Warning };
 
     public static readonly IssueKind UpdaterUnknown = new(
@@ -97,13 +99,13 @@ public static partial class Catalogue
         "the drop-in {file} is not in effect, so kpatch.service would load a patch at boot that crashed this "
             + "node",
         "if the file is missing, install pcmk-kpatch again. Then have systemd read it")
-    { Command = "systemctl daemon-reload" };
+    { Command = "systemctl daemon-reload", ActionRequired = true };
 
     public static readonly IssueKind KpatchQuarantined = new(
         "kpatch.quarantined",
         "this node may load a patch at boot that has crashed a node: {reason}",
         "the command prevents that, or says why it cannot")
-    { Command = "pcmk-kpatch self-check" };
+    { Command = "pcmk-kpatch self-check", Severity = Severity.Warning };
 
     public static readonly IssueKind KpatchNotExcluded = new(
         "kpatch.not-excluded",
@@ -132,13 +134,15 @@ public static partial class Catalogue
         "live patches will follow")
     { Severity = Severity.Note };
 
-    // "dnf upgrade" would not install it, because each kernel has its own package. With --best, "dnf install" also
-    // replaces an older patch.
     public static readonly IssueKind KernelPatchNotInstalled = new(
         "kernel.patch-not-installed",
-        "a live patch for {kernel} is available, but none is installed",
-        "install the patch on every node")
-    { Command = InstallPatch, Severity = Severity.Note };
+        "dnf offers the live patch {package}, but it is not installed",
+        "have the nodes install this and each later patch by themselves")
+    { Command = "pcs resource update kpatch patch=package", Severity = Severity.Warning };
+
+    public static readonly IssueKind PatchOverdue = new(
+        "patch.overdue", "a live patch has been waiting since {time}", "see what it waits for")
+    { Command = "pcmk-kpatch plan", Severity = Severity.Warning };
 
     public static readonly IssueKind KernelPatchesUnknown = new(
         "kernel.patches-unknown",

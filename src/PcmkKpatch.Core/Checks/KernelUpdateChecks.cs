@@ -24,9 +24,6 @@ public sealed record KernelsView
 
     /// <summary>Finds the kernel that an update chooses, which takes seconds. Null if that cannot be known.</summary>
     public Func<UpdateKernel?> ChooseKernel { get; init; } = () => null;
-
-    /// <summary>You install the patches of this node, and there is none for the running kernel.</summary>
-    public required bool IsPatchMissing { get; init; }
 }
 
 /// <summary>Do live patches for the running kernel exist, or is a reboot due anyway?</summary>
@@ -98,9 +95,9 @@ public static class KernelUpdateChecks
             { IsEnding: true } => [WithKernel(Catalogue.KernelPatchesEnding.With(release, $"{view.Supply.End:O}"))],
             _ => [],
         };
-        if (offers.All(offer => offer.IsEmpty))
-            return issues.Count > 0 ? issues : [Catalogue.KernelOnlyEmptyPatch.With(release, offers[0].Name)];
-        return view.IsPatchMissing ? [.. issues, Catalogue.KernelPatchNotInstalled.With(release)] : issues;
+        return issues.Count == 0 && offers.All(offer => offer.IsEmpty)
+            ? [Catalogue.KernelOnlyEmptyPatch.With(release, offers[0].Name)]
+            : issues;
     }
 
     private static IEnumerable<Issue> CheckInstalled(string release, KernelsView view)

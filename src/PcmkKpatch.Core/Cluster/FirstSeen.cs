@@ -25,10 +25,14 @@ public sealed class FirstSeen
     /// <summary>This is there while the nodes have different packages.</summary>
     public const string Difference = "difference";
 
-    private static readonly string[] s_names = [Kernel, Patch, Version, Packages, Difference];
+    /// <summary>This is there while a patch is due. It is not published.</summary>
+    public const string Due = "due";
+
+    private static readonly string[] s_names = [Kernel, Patch, Version, Packages, Difference, Due];
 
     /// <summary>The text that the node publishes: only the times.</summary>
-    public string Text => string.Join(' ', Known.Select(what => $"{what}={CibText.Of(Values[what].Since)}"));
+    public string Text =>
+        string.Join(' ', Known.Except([Due]).Select(what => $"{what}={CibText.Of(Values[what].Since)}"));
 
     /// <summary>The text that the node stores: a line with name, time and value for each.</summary>
     public string Lines =>

@@ -43,7 +43,7 @@ internal static class SelfCheck
             Service = FactReader.Try(() => SystemdUnits.Read("kpatch.service")),
             InUpdates = Fact.Known<string?>(null),
         };
-        var others = HostChecks.Check(HostReader.Read(), triggers).Concat(AdminProgram.CheckFiles(policy));
+        var others = HostChecks.Check(HostReader.Read()).Concat(AdminProgram.CheckFiles(policy));
         return new(kpatch, [.. FindQuarantined(ports)], [.. others, .. CheckCibOnDisk()]);
     }
 
@@ -62,9 +62,9 @@ internal static class SelfCheck
             Offered = FactReader.Try(() => ReadOffers(running, policy)),
             Supply = running.OrNull() is { } known ? ReadSupply(known.Release) : null,
             ChooseKernel = () => FactReader.Try(() => ChooseKernel(ports, policy)).OrNull(),
-            IsPatchMissing = IsPatchMissing(ports, policy, running.OrNull()),
         };
-        // With the triggers, "dnf update" is safe.
+        var lacking = FactReader.Try(() => Reminder.Find(ports, policy, FindOffered(ports))).OrNull();
+        // With the triggers, no package loads its patch.
         var kpatch = host.Kpatch.Triggers.IsKnown(out var state, out _) && state == Triggers.Working
             ? host.Kpatch
             : host.Kpatch with { InUpdates = FactReader.Try(() => FindInUpdates(running.OrNull())) };
@@ -72,6 +72,7 @@ internal static class SelfCheck
         var hasNextKernel = BootLoader.IsInstalled || policy.Reboot != KernelReboot.No;
         return KpatchChecks.Check(kpatch, policy)
             .Concat(host.Quarantined)
+            .Concat(lacking is null ? [] : [lacking])
             .Concat(KernelUpdateChecks.Check(kernels, policy.Levels(policy.Drain)))
             .Concat(KernelUpdateChecks.CheckCves(ReadLastNeed(running.OrNull()), SupportFile.ReadSeverities()))
             .Concat(running.IsKnown(out var kernel, out _) && hasNextKernel
@@ -129,10 +130,12 @@ internal static class SelfCheck
         return preflight.Find(Scope.Patch, Stage.Gate).Where(issue => levels.LevelOf(issue) != GateLevel.Off);
     }
 
-    // With patch=package, the agent installs the patch. With approved, the file says which one is wanted.
-    private static bool IsPatchMissing(NodePorts ports, Policy policy, KernelView? running) =>
-        running is { } kernel && !Parameters.IsPackage(policy.Patch) && policy.Approved is null
-        && FactReader.Try(() => ports.ChoosePatch(policy, kernel.Release)).OrNull() is PatchChoice.None;
+    /// <summary>The package with a newer patch than those in force. Null if dnf offers none, or does not say.</summary>
+    public static string? FindOffered(NodePorts ports)
+    {
+        var running = ports.Kernel.Read();
+        return ReadSupply(running.Release)?.FindNewerPatch(running);
+    }
 
     private static Fact<DnfKernels?> ReadMetadata(string release)
     {

@@ -24,7 +24,7 @@ internal static class SelfCheckCommand
         if (FactReader.Try(() => probation.ApplyQuarantines(ports.Holds)).OrNull() is { } failure)
             Terminal.Warn(failure);
         if (ports.Host.ReadPolicy() is not { } policy)
-            return Exit.NothingToDo;
+            return RemindWithoutAgent(ports);
         if (policy.Persist != Persist.No
             && Attempt.Run(() => new PatchKeeper(ports).KeepPatchesInForce(policy, ports.Kernel.Read())) is { } notKept)
             Terminal.Warn($"the patch in force could not be copied: {notKept}");
@@ -46,6 +46,8 @@ internal static class SelfCheckCommand
             DateTimeOffset.UtcNow,
             [.. SelfCheck.Find(ports, policy, host, next), .. inPatch.OrNull() ?? [], .. ofRun.OrNull() ?? []]);
         NodeAttributes.PublishPrivately(AttributeNames.Findings, findings.Text);
+        if (Attempt.Run(() => Reminder.Update(ports, policy, SelfCheck.FindOffered(ports))) is { } notReminded)
+            Terminal.Warn($"it is unknown whether this node lacks a patch: {notReminded}");
         var view = ports.Cluster.Read();
         (facts with { HaveDifferentPackages = DriftChecks.HaveDifferentPackages(view) }).Write();
         ReportOldDifferences(policy, view);
@@ -53,6 +55,14 @@ internal static class SelfCheckCommand
             PacemakerCluster.RestoreAttributes();
         ReportLastingProblem(ports, policy);
         new FirstReleaseUpgrade(ports, Terminal.Warn).UpdateQuarantines(view);
+        return Exit.NothingToDo;
+    }
+
+    // You may have disabled the agent, or put the node in standby, and forgotten that.
+    private static int RemindWithoutAgent(NodePorts ports)
+    {
+        if (FactReader.Try(ports.Forecast.Config).OrNull()?.Policy.OrNull() is { } policy)
+            Reminder.Update(ports, policy, offered: null);
         return Exit.NothingToDo;
     }
 
@@ -101,7 +111,7 @@ internal static class SelfCheckCommand
         Announce(new Notice(Event.ActionRequired, ports.Host.Node, why) { RememberedAs = "dnf-fails" }, policy);
     }
 
-    private static void Announce(Notice notice, Policy policy)
+    public static void Announce(Notice notice, Policy policy)
     {
         if (Notifier.Announce(notice, policy.Notify) is { } failure)
             Terminal.Warn($"notify: {failure.Why}");

@@ -35,7 +35,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         AboutOutage() ?? AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
             ?? query.FindStoredProblems().FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
             ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutFailedService() ?? AboutBlockedNode()
-            ?? AboutPostponedRun() ?? Idle();
+            ?? AboutLackingPatch() ?? AboutPostponedRun() ?? Idle();
 
     // A parked node has a text of its own, which also says why it is parked.
     private Advice? AboutOutage()
@@ -128,6 +128,35 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         }
 
         return null;
+    }
+
+    private Advice? AboutLackingPatch()
+    {
+        var found = View.Nodes.Select(node =>
+            (Node: node, Issue: PatchDelay.FindPublished(node, query.Cluster.Lacks.GetValueOrDefault(node.Name, ""))));
+        foreach (var (node, issue) in found)
+        {
+            if (issue?.Id == Catalogue.PatchOverdue.Id)
+                return new($"{node.Name}: {issue.Why}", HowToEndWait(node) ?? $"{issue.Remedy}: {issue.Command}");
+            if (issue is not null && query.Policy.Patch == Parameters.Defaults.Patch)
+                return new($"{node.Name}: {issue.Why}", $"{issue.Remedy}: {issue.Command}");
+        }
+
+        return null;
+    }
+
+    // The reasons that are normal for a while. Null if it is none of them.
+    private string? HowToEndWait(NodeView node)
+    {
+        if (Agent?.Command is { } command)
+            return $"{Agent.Why}: {command}";
+        if (ClusterChecks.Check(View).FirstOrDefault() is { } issue)
+            return issue.Remedy;
+        if (query.Cluster.Holds.FirstOrDefault(stored => stored.Hold.AppliesTo(node.Name)) is { } hold)
+            return $"remove the hold: {HoldCommand.HowToClear(hold.Node)}";
+        if (node.Standby)
+            return $"end its standby: pcs node unstandby {node.Name}";
+        return Token is null ? query.Steps.HowToAllow() : null;
     }
 
     // You may only look after the window has closed. This requires no action, because the cause may be gone by now. The
@@ -263,7 +292,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
     private static string AskOn(string node) => $"to see the details, run on {node}: pcmk-kpatch status";
 
     private Advice? AboutQuarantine() => query.Cluster.Quarantines
-        .Select(one => Catalogue.PatchQuarantinedElsewhere.With(one.Node, one.Patch))
+        .Select(one => one.ToIssue())
         .Select(issue => new Advice($"{issue.Why}, so that patch is quarantined", query.Steps.HowToEndQuarantine()))
         .FirstOrDefault();
 

@@ -149,6 +149,7 @@ internal sealed record ClusterQuery(
         var ours = BackgroundQuery.Start(CibAdmin.QueryOurs);
         var name = BackgroundQuery.Start(node);
         var progress = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Progress));
+        var lacks = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Lacks));
         var config = BackgroundQuery.Start(() => FactReader.Try(ReadConfig));
         return () =>
         {
@@ -168,6 +169,7 @@ internal sealed record ClusterQuery(
                 Update = records.Update,
                 Policy = configured.OrNull()?.Policy.OrNull(),
                 AgentIssue = FindAgentIssue(configured, view),
+                Lacks = lacks.Await(),
             };
         };
     }
@@ -216,6 +218,9 @@ internal sealed record ClusterQuery(
     /// <summary>The agent's parameters, also if it is stopped on this node. Null if they are unknown.</summary>
     public Policy? Policy { get; init; }
 
+    /// <summary>What each node has published about a patch that it lacks.</summary>
+    public IReadOnlyDictionary<string, string> Lacks { get; init; } = new Dictionary<string, string>();
+
     /// <summary>What keeps the agent from being started; null if nothing does.</summary>
     public Issue? AgentIssue { get; init; }
 
@@ -229,7 +234,12 @@ internal sealed record ClusterQuery(
         if (!configured.IsKnown(out var config, out _))
             return null;
         var issues = AgentChecks.Check(configured, view).ToList();
-        var first = issues.Find(issue => issue.Severity == Severity.Error)
+        string[] leaveNodesOut =
+        [
+            Catalogue.AgentNotCloned.Id, Catalogue.AgentCloneMax.Id, Catalogue.AgentOptIn.Id,
+            Catalogue.AgentNoMonitor.Id,
+        ];
+        var first = issues.Find(issue => issue.Severity == Severity.Error || leaveNodesOut.Contains(issue.Id))
             ?? issues.Find(issue => issue.Id == Catalogue.AgentDisabled.Id);
         if (first is not null)
             return first;

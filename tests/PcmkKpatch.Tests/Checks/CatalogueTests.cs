@@ -54,7 +54,7 @@ public sealed class CatalogueTests
     [TestCase("docs/getting-started.md", "    # ")]
     [TestCase("rpm/dist/usr/lib/systemd/catalog/pcmk-kpatch.catalog", "    ")]
     public void a_patch_is_installed_with_the_same_command_everywhere(string file, string prompt) => Assert.That(
-        Sources.Text(file), Does.Contain($"{prompt}{Catalogue.KernelPatchNotInstalled.Command}\n"));
+        Sources.Text(file), Does.Contain($"{prompt}{Catalogue.HowToInstallPatch}\n"));
 
     // dnf may install its kernel too, and that cannot boot without its scriptlets.
     [Test]

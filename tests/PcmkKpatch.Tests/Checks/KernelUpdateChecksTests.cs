@@ -10,7 +10,6 @@ public sealed class KernelUpdateChecksTests
         Next = Fact.Known("5.14.0-362.8.1.el9_3.x86_64"),
         Installed = Fact.Known<IReadOnlyList<string>>(["5.14.0-362.8.1.el9_3.x86_64", "5.14.0-70.13.1.el9_0.x86_64"]),
         Offered = Fact.Known<IReadOnlyList<OfferedPatch>?>([new("kpatch-patch-1-3", IsEmpty: false)]),
-        IsPatchMissing = false,
     };
 
     [Test]
@@ -57,16 +56,6 @@ public sealed class KernelUpdateChecksTests
         Check(Offered(null)).Expect("note kernel.no-dnf");
         Check(s_well with { Offered = Fact.Unknown<IReadOnlyList<OfferedPatch>?>("no cache") })
             .Expect("warning kernel.patches-unknown");
-    }
-
-    // After a kernel update, "dnf upgrade" does not install the new kernel's patch.
-    [Test]
-    public void a_patch_that_is_available_but_not_installed_is_reported()
-    {
-        var view = s_well with { IsPatchMissing = true };
-
-        Check(view).Expect("note kernel.patch-not-installed");
-        Check(Offered([]) with { IsPatchMissing = true }).Expect("warning kernel.no-patches");
     }
 
     [TestCase("5.14.0-427.13.1.el9_4.x86_64", true)]

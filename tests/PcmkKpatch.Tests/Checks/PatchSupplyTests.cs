@@ -115,7 +115,6 @@ public sealed class PatchSupplyTests
                 [.. own.Select(patch => new OfferedPatch(patch.Name, IsEmpty: patch.Module is null))]),
             Supply = Supply(offers),
             ChooseKernel = () => new KernelChoice(s_unpatched.With(offers), Today).Choose(),
-            IsPatchMissing = false,
         };
         return [.. KernelUpdateChecks.Check(view, GateLevels.Default)];
     }

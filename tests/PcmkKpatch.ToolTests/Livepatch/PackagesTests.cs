@@ -75,11 +75,11 @@ internal sealed class PackagesTests
     // Its scriptlets run. test_triggers.py shows that the triggers of our RPM keep them from loading the patch.
     [TestCase(false)]
     [TestCase(true)]
-    public void the_command_that_check_shows_installs_the_newest_patch_although_it_is_excluded(bool hasOlder) =>
+    public void the_command_that_we_show_installs_the_newest_patch_although_it_is_excluded(bool hasOlder) =>
         PackageNode.Run(hasOlder ? [Nine] : [], [Nine, Ten], node =>
         {
             node.Configure("gpgcheck=0\nexcludepkgs=kpatch-patch*");
-            var command = Catalogue.KernelPatchNotInstalled.Command!
+            var command = Catalogue.HowToInstallPatch
                 .Replace("dnf ", "dnf -y ", StringComparison.Ordinal)
                 .Replace("$(uname -r)", Rpms.Kernel, StringComparison.Ordinal);
             var answer = Shell.Script(command);

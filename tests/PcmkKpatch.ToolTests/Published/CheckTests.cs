@@ -188,7 +188,7 @@ internal sealed partial class CheckTests : IDisposable
     public void a_node_without_kpatch_service_is_ready()
     {
         _box.Tool("systemctl", "case $1 in show) printf 'LoadState=not-found\\n';; esac");
-        Assert.That(Found(), Is.EqualTo((string[])["note kernel.patch-not-installed"]));
+        Assert.That(Found(), Is.EqualTo((string[])["warning kernel.patch-not-installed"]));
     }
 
     [Test]

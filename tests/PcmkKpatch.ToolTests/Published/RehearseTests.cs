@@ -53,7 +53,7 @@ internal sealed partial class RehearseTests : IDisposable
             answer.Output,
             Does.Contain(
                 "\nRehearse succeeded on n2, n3, n1; no patch was loaded\nTo do    install the patch on all nodes "
-                    + $"(RHEL: {Catalogue.KernelPatchNotInstalled.Command}). Then run: pcmk-kpatch resume\n"));
+                    + $"(RHEL: {Catalogue.HowToInstallPatch}). Then run: pcmk-kpatch resume\n"));
         Assert.That(
             answer.Output,
             Does.Contain(
