@@ -73,6 +73,8 @@ internal sealed class Services
         Updates: new CibUpdates(),
         Updater: new Updater(),
         Software: new ClusterSoftware(),
+        Halts: new CibHalts(),
+        Setup: new NodeSetup(),
         Candidates: new Candidates());
 
     private static TimeSpan Uptime() => ThisHost.Now().Uptime;

@@ -164,10 +164,13 @@ internal static class HostReader
 
     public static HostView Read() => new()
     {
-        Rooms = [.. s_folders.Select(folder => new Room(folder, FactReader.Try(() => FreeSpace(folder))))],
+        Rooms = ReadRooms(),
         Updaters = FactReader.Try(Updaters),
         ClockIsInStep = FactReader.Try(ClockIsInStep),
     };
+
+    public static IReadOnlyList<Room> ReadRooms() =>
+        [.. s_folders.Select(folder => new Room(folder, FactReader.Try(() => FreeSpace(folder))))];
 
     /// <summary>
     /// Another process has locked one of these files for writing, as package managers do. Any user may lock them for

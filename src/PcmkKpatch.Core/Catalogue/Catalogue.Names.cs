@@ -13,5 +13,6 @@ public static partial class Catalogue
     public static readonly IssueKind AgentProgram = new(
         "agent.program",
         "your program for {parameter} cannot be run: {problem}",
-        "fix that, or correct the parameter {parameter}. The program must be on every node");
+        "fix that, or correct the parameter {parameter}. The program must be on every node")
+    { ActionRequired = true };
 }

@@ -17,33 +17,41 @@ public static partial class Catalogue
 
     public static readonly IssueKind AgentNotCloned = new(
         "agent.not-cloned", "{resource} is not a clone, so it only patches the node on which it runs")
-    { Command = "pcs resource clone {resource}" };
+    { Command = "pcs resource clone {resource}", Severity = Severity.Warning };
 
     public static readonly IssueKind AgentInGroup = new(
         "agent.in-group", "{resource} is in the group {group}, but must be a clone of its own")
-    { Command = "pcs resource group remove {group} {resource} && pcs resource clone {resource}" };
+    {
+        Command = "pcs resource group remove {group} {resource} && pcs resource clone {resource}",
+        ActionRequired = true,
+        EndsForAllNodes = true,
+    };
 
     public static readonly IssueKind AgentMaster = new(
         "agent.master", "{clone} is a promotable clone, and this agent cannot be promoted")
-    { Command = "pcs resource unclone {resource} && pcs resource clone {resource}" };
+    {
+        Command = "pcs resource unclone {resource} && pcs resource clone {resource}",
+        ActionRequired = true,
+        EndsForAllNodes = true,
+    };
 
     public static readonly IssueKind AgentPromotable = new(
         "agent.promotable", "{clone} is promotable, and this agent cannot be promoted")
-    { Command = "{command}" };
+    { Command = "{command}", ActionRequired = true, EndsForAllNodes = true };
 
     public static readonly IssueKind AgentGloballyUnique = new(
         "agent.globally-unique",
         "{clone} is globally unique, so several instances may run on one node",
         "if crm_mon crashes afterwards, delete the resource and create it again")
-    { Command = "{command}" };
+    { Command = "{command}", ActionRequired = true, EndsForAllNodes = true };
 
     public static readonly IssueKind AgentCloneMax = new(
         "agent.clone-max", "{clone} has clone-max={value}, so it does not run on every node")
-    { Command = "{command}" };
+    { Command = "{command}", Severity = Severity.Warning };
 
     public static readonly IssueKind AgentCloneNodeMax = new(
         "agent.clone-node-max", "{clone} has clone-node-max={value}, but one instance must run on each node")
-    { Command = "{command}" };
+    { Command = "{command}", ActionRequired = true, EndsForAllNodes = true };
 
     public static readonly IssueKind AgentRemoved = new(
         "agent.removed",
@@ -59,7 +67,7 @@ public static partial class Catalogue
         "agent.opt-in",
         "the agent is not started on {nodes}: resources only run on nodes that a constraint allows "
             + "(symmetric-cluster=false)")
-    { Command = "pcs constraint location {clone} prefers {names}" };
+    { Command = "pcs constraint location {clone} prefers {names}", Severity = Severity.Warning };
 
     public static readonly IssueKind AgentDisabled = new(
         "agent.disabled", "{resource} is disabled, so no run starts")
@@ -107,7 +115,7 @@ public static partial class Catalogue
 
     public static readonly IssueKind AgentNoMonitor = new(
         "agent.no-monitor", "{resource} has no recurring monitor, so no new patch is noticed")
-    { Command = "{command}" };
+    { Command = "{command}", Severity = Severity.Warning };
 
     public static readonly IssueKind AgentIntervalLong = new(
         "agent.interval-long",
@@ -128,7 +136,7 @@ public static partial class Catalogue
         "agent.on-fail",
         "if the {operation} operation of {resource} fails, the cluster reacts with on-fail={value}, although "
             + "the node is healthy")
-    { Command = "{command}" };
+    { Command = "{command}", ActionRequired = true, EndsForAllNodes = true };
 
     public static readonly IssueKind AgentUnknown = new(
         "agent.unknown",
@@ -173,7 +181,7 @@ public static partial class Catalogue
         "sbd.stonith-watchdog-timeout",
         "the cluster assumes a node is off after {time}, but its watchdog needs {needed}. It must wait twice "
             + "that long")
-    { Command = "{command}" };
+    { Command = "{command}", ActionRequired = true, EndsForAllNodes = true };
 
     public static readonly IssueKind SbdUnknown = new(
         "sbd.unknown",
@@ -183,7 +191,7 @@ public static partial class Catalogue
 
     public static readonly IssueKind QuorumIgnored = new(
         "quorum.ignored", "no-quorum-policy=ignore: if the cluster splits, both halves run the services")
-    { Command = "pcs property set no-quorum-policy=stop" };
+    { Command = "pcs property set no-quorum-policy=stop", Severity = Severity.Warning };
 
     public static readonly IssueKind QuorumWaitForAll = new(
         "quorum.wait-for-all",

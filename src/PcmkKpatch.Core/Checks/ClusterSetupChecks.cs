@@ -53,7 +53,7 @@ public static class ClusterSetupChecks
     private static IEnumerable<Issue> CheckWatchdog(
         IReadOnlyDictionary<string, string> properties, ClusterDesign design)
     {
-        if (!CibBoolean.IsTrue(properties.GetValueOrDefault("have-watchdog")))
+        if (!HasWatchdog(properties))
             yield break;
         if (!design.Watchdog.IsKnown(out var timeout, out var unknown))
         {
@@ -75,6 +75,17 @@ public static class ClusterSetupChecks
         if (CheckWatchdogWait(properties, timeout) is { } issue)
             yield return issue;
     }
+
+    /// <summary>The part that can refuse a run. It only reads the watchdog's timeout if there is one.</summary>
+    public static IEnumerable<Issue> CheckWatchdogWait(
+        IReadOnlyDictionary<string, string> properties, Func<Fact<TimeSpan>> readWatchdog) =>
+        HasWatchdog(properties) && readWatchdog().IsKnown(out var timeout, out _)
+            && CheckWatchdogWait(properties, timeout) is { } issue
+            ? [issue]
+            : [];
+
+    private static bool HasWatchdog(IReadOnlyDictionary<string, string> properties) =>
+        CibBoolean.IsTrue(properties.GetValueOrDefault("have-watchdog"));
 
     private static Issue? CheckWatchdogWait(IReadOnlyDictionary<string, string> properties, TimeSpan watchdog)
     {

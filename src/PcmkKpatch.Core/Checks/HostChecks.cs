@@ -25,11 +25,23 @@ public static class HostChecks
     private const long NeededMebibytes = 64;
     private const long LeastMebibytes = 4;
 
-    /// <param name="view">This node.</param>
-    /// <param name="triggers">If they work, a patch that is installed automatically is left to a rollout.</param>
-    public static IEnumerable<Issue> Check(HostView view, Fact<Triggers>? triggers = null)
+    public static IEnumerable<Issue> Check(HostView view)
     {
-        foreach (var (folder, space) in view.Rooms)
+        foreach (var issue in CheckRooms(view.Rooms))
+            yield return issue;
+        if (!view.Updaters.IsKnown(out var units, out var reason))
+            yield return Catalogue.UpdaterUnknown.With(reason);
+        foreach (var unit in units ?? [])
+            yield return Catalogue.UpdaterEnabled.With(unit);
+        if (!view.ClockIsInStep.IsKnown(out var isInStep, out var whyUnknown))
+            yield return Catalogue.ClockUnknown.With(whyUnknown);
+        else if (!isInStep)
+            yield return Catalogue.ClockUnsynchronized.With();
+    }
+
+    public static IEnumerable<Issue> CheckRooms(IEnumerable<Room> rooms)
+    {
+        foreach (var (folder, space) in rooms)
         {
             if (!space.IsKnown(out var bytes, out var unknown))
                 yield return Catalogue.DiskUnknown.With(folder, unknown);
@@ -38,18 +50,5 @@ public static class HostChecks
             else if (bytes >> 20 < NeededMebibytes)
                 yield return Catalogue.DiskSpace.With(bytes >> 20, folder, NeededMebibytes);
         }
-
-        if (triggers != Fact.Known(Triggers.Working))
-        {
-            if (!view.Updaters.IsKnown(out var units, out var reason))
-                yield return Catalogue.UpdaterUnknown.With(reason);
-            foreach (var unit in units ?? [])
-                yield return Catalogue.UpdaterEnabled.With(unit);
-        }
-
-        if (!view.ClockIsInStep.IsKnown(out var isInStep, out var whyUnknown))
-            yield return Catalogue.ClockUnknown.With(whyUnknown);
-        else if (!isInStep)
-            yield return Catalogue.ClockUnsynchronized.With();
     }
 }

@@ -75,7 +75,7 @@ public static class KpatchChecks
         && int.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && number is >= FirstKnown and <= LastKnown;
 
-    private static IEnumerable<Issue> CheckService(Fact<UnitView> service)
+    public static IEnumerable<Issue> CheckService(Fact<UnitView> service)
     {
         if (!service.IsKnown(out var unit, out var unknown))
         {

@@ -83,7 +83,9 @@ public static class ParameterChecks
         from program in policy.ListPrograms()
         let problem = findProblem(program.Path)
         where problem is not null
-        select Catalogue.AgentProgram.With(program.Parameter, problem);
+        // No rollout waits for your notices.
+        let severity = program.Parameter == "notify" ? Severity.Warning : Severity.Error
+        select Catalogue.AgentProgram.With(program.Parameter, problem) with { Severity = severity };
 
     /// <summary>That name is meant for Pacemaker, and not for an agent.</summary>
     internal static bool IsOfPacemaker(string name) => s_ofAnyAgent.Contains(name) || s_metaAttributes.Contains(name)

@@ -140,6 +140,15 @@ public sealed partial record Preflight
         return OrUnknown(() => Check(Ports.Forecast.Config()), reason => Catalogue.AgentUnknown.With(reason));
     }
 
+    private static bool IsError(Issue issue) => issue.Severity == Severity.Error;
+
+    // Without the agent, no run is asked for.
+    private IEnumerable<Issue> CheckClusterSetup() =>
+        Fact.Try(Ports.Forecast.Config) is var config && config.OrNull() is { Agents.Count: > 0 } known
+            ? AgentChecks.Check(config, Cluster)
+                .Concat(ClusterSetupChecks.CheckWatchdogWait(known.Properties, Ports.Setup.ReadWatchdog))
+            : [];
+
     private IEnumerable<Issue> CheckStandby()
     {
         if (Drain == DrainMode.Standby && Ports.Cluster.ReadStandby().IsPrevented)

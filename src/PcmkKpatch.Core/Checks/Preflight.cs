@@ -52,6 +52,10 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Cluster, Stage.Acquire, on => FleetChecks.CheckOthersAreInService(on.Cluster)),
         new(Scope.Run, Stage.Acquire, on => on.CheckRefuge()),
 
+        // Is everything set up? These are the errors of "check". It also shows their warnings.
+        new(Scope.Cluster, Stage.Acquire, on => on.CheckClusterSetup().Where(IsError)),
+        new(Scope.ThisNode, Stage.Acquire, on => on.Ports.Setup.CheckNode(on.Policy).Where(IsError)),
+
         // What would follow if this node was drained, or crashed?
         new(Scope.Reboot, Stage.Gate | Stage.Load, on => RebootSafety.Check(on.Ports, on.Cluster, on.Node, on.Drain)),
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckReturn()),

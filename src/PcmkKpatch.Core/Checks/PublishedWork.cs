@@ -30,6 +30,13 @@ public static class PublishedWork
         return findings.Issues.Where(issue => IsOfNode(issue) || (IsOfPatch(issue) && !IsOutdated(issue)));
     }
 
+    /// <summary>The errors in the setup of that node. They refuse any run there, also that of an update.</summary>
+    public static IEnumerable<Issue> FindInSetup(NodeFindings findings)
+    {
+        string[] ids = [Catalogue.DiskFull.Id, Catalogue.KpatchDropIn.Id, Catalogue.AgentProgram.Id];
+        return findings.Issues.Where(issue => issue.Severity == Severity.Error && ids.Contains(issue.Id));
+    }
+
     /// <summary>What to do about the issue that a node's state names, if the catalogue alone can say that.</summary>
     public static Issue WithRemedy(Issue quote, NodeView node)
     {
@@ -42,5 +49,6 @@ public static class PublishedWork
         issue.Id.StartsWith("dlm.", StringComparison.Ordinal) || issue.Id == Catalogue.DrainStandbyOff.Id;
 
     private static bool IsOfPatch(Issue issue) =>
-        issue.Kind.ActionRequired && issue.Id != Catalogue.KernelNextWithoutPatches.Id;
+        issue.Kind.ActionRequired && issue.Id != Catalogue.KernelNextWithoutPatches.Id
+        && (issue.Id != Catalogue.AgentProgram.Id || issue.Severity == Severity.Error);
 }

@@ -24,4 +24,6 @@ public sealed record NodePorts(
     IUpdates Updates,
     IUpdater Updater,
     IClusterSoftware Software,
+    IHalts Halts,
+    ISetup Setup,
     ICandidates Candidates);

@@ -54,16 +54,38 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
         return report;
     }
 
+    /// <summary>
+    /// The warnings of "check", for a command that has a plan already. To be quick, this node's own are those of its
+    /// last self-check.
+    /// </summary>
+    public static IReadOnlyList<Issue> FindWarnings(NodePorts ports, PacemakerForecast snapshot, PlanReport plan)
+    {
+        var view = plan.View!;
+        var ofCluster = CheckCluster(ports, FactReader.Try(snapshot.Config), view);
+        var published = Flatten(NodePlanner.ReadFindings(view, withThisNode: true));
+        var all = Join([.. ofCluster, .. plan.FindAll(GateLevel.Warn), .. published], view);
+        return [.. all.Where(issue => issue.Severity != Severity.Note)];
+    }
+
     private CheckReport Report()
     {
         var view = FactReader.Try(() => ports.Cluster.Read()).OrNull();
         var config = FactReader.Try(snapshot.Config);
-        var known = config.OrNull();
         var policy = PolicyOf(config);
         var others = view is null ? [] : NodePlanner.ReadFindings(view);
         var ofPlan = CheckPlan();
-        var today = DateOnly.FromDateTime(DateTime.UtcNow);
-        List<Issue> ofCluster =
+        var ofCluster = CheckCluster(ports, config, view);
+        progress.Show("checking this node");
+        var host = SelfCheck.ReadHost(ports, policy);
+        var own = SelfCheck.Find(ports, policy, host, SelfCheck.ReadNextView(ports, policy))
+            .Select(issue => new Finding(issue, view?.LocalNode, IsFixedThere: true));
+        return Report(view, others, Join([.. ofCluster, .. ofPlan, .. own, .. Flatten(others)], view));
+    }
+
+    private static List<Finding> CheckCluster(NodePorts ports, Fact<ClusterConfig> config, ClusterView? view)
+    {
+        var (known, today) = (config.OrNull(), DateOnly.FromDateTime(DateTime.UtcNow));
+        List<Issue> issues =
         [
             .. AgentChecks.Check(config, view),
             .. ClusterSetupChecks.Check(new ClusterDesign
@@ -71,7 +93,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
                 Config = config,
                 Votes = FactReader.Try(ports.Forecast.Votes),
                 TokenTimeout = FactReader.Try(CorosyncTimes.TokenTimeout),
-                Watchdog = FactReader.Try(Sbd.ReadWatchdog),
+                Watchdog = ports.Setup.ReadWatchdog(),
                 SbdDisks = FactReader.Try(Sbd.ReadSettings).OrNull()?.Disks ?? [],
                 Cluster = view,
             }),
@@ -79,19 +101,16 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
             .. view is null ? [] : CheckFleet(view, known),
             .. view is null ? [] : EndOfLife.Check(SupportFile.ReadEndOfLife(), view, today),
         ];
-        progress.Show("checking this node");
-        var host = SelfCheck.ReadHost(ports, policy);
-        var own = SelfCheck.Find(ports, policy, host, SelfCheck.ReadNextView(ports, policy));
-        List<Finding> found =
-        [
-            .. Remedies.WithOneQuorumPolicy(ofCluster).Select(issue => new Finding(issue)),
-            .. ofPlan,
-            .. own.Select(issue => new Finding(issue, view?.LocalNode, IsFixedThere: true)),
-            .. others.SelectMany(
-                node => node.Value.Issues.Select(issue => new Finding(issue, node.Key, IsFixedThere: true))),
-        ];
+        return [.. Remedies.WithOneQuorumPolicy(issues).Select(issue => new Finding(issue))];
+    }
+
+    private static IEnumerable<Finding> Flatten(Dictionary<string, NodeFindings> published) => published.SelectMany(
+        node => node.Value.Issues.Select(issue => new Finding(issue, node.Key, IsFixedThere: true)));
+
+    private static IReadOnlyList<Issue> Join(List<Finding> found, ClusterView? view)
+    {
         var list = new FindingList(view?.Nodes ?? []);
-        return Report(view, others, list.Join(list.WithoutEffects(found, found), view?.LocalNode));
+        return list.Join(list.WithoutEffects(found, found), view?.LocalNode);
     }
 
     // The nodes publish their packages one after the other, at a monitor after their first self-check.

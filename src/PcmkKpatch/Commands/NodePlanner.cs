@@ -44,13 +44,14 @@ internal sealed class NodePlanner(
     public Dictionary<string, NodeFindings> Published => field ??= ReadFindings(view);
 
     /// <inheritdoc cref="Published"/>
-    public static Dictionary<string, NodeFindings> ReadFindings(ClusterView view)
+    public static Dictionary<string, NodeFindings> ReadFindings(ClusterView view, bool withThisNode = false)
     {
         var findings = new Dictionary<string, NodeFindings>(StringComparer.Ordinal);
         foreach (var (node, text) in NodeAttributes.ReadPrivate(AttributeNames.Findings))
         {
-            var isOther = view.Node(node) is { IsMember: true, Online: true } && node != view.LocalNode;
-            if (isOther && NodeFindings.Parse(text) is { } known)
+            var isWanted = view.Node(node) is { IsMember: true, Online: true }
+                && (withThisNode || node != view.LocalNode);
+            if (isWanted && NodeFindings.Parse(text) is { } known)
                 findings[node] = known;
         }
 
@@ -204,6 +205,8 @@ internal sealed class NodePlanner(
             issues.Add(PublishedWork.WithRemedy(Catalogue.PlanActionRequired.With(plan.Name, plan.State!), node));
         else if (plan.Due is null && !_isRehearsal)
             issues.Add(Catalogue.PlanUnknown.With(plan.Name, plan.State ?? "it does not publish its state"));
+        if (_isNewRequest && Published.TryGetValue(node.Name, out var own))
+            issues.AddRange(PublishedWork.FindInSetup(own).Select(issue => WithAge(issue, node, own)));
         // "check" shows all that the node has found.
         if (purpose == PlanPurpose.Rollout && plan.Due != false && Published.TryGetValue(node.Name, out var found))
         {

@@ -64,7 +64,7 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
         var cluster = new Lazy<ClusterView>(ReadWithAgents);
         var packages = isByHook ? null : Task.Run(() => PreviewPackages(cluster, kind == UpdateKind.Security));
         var view = cluster.Value;
-        var offer = new UpdateOffer(PlanCommand.ReportOf(services, node: null, PlanPurpose.Update), view);
+        var offer = UpdateOffer.Read(services, view);
         if (offer.FindObstacles() is { Count: > 0 } obstacles)
             return Refuse(obstacles);
 

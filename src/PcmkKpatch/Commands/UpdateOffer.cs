@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Commands;
 
 /// <summary>What "update" shows before it asks: the packages, the kernel, and what the services do.</summary>
-internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
+internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyList<Issue> warnings)
 {
     /// <summary>Law 10 does not hold meanwhile.</summary>
     public const string NoEarlyReturn =
@@ -20,6 +20,16 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
     /// <summary>The kernel that each of them runs.</summary>
     public IReadOnlyDictionary<string, string> Kernels =>
         Nodes.ToDictionary(node => node, node => view.Node(node)![AttributeNames.Kernel]);
+
+    public static UpdateOffer Read(Services services, ClusterView view)
+    {
+        using var progress = new Progress();
+        return services.Preview((ports, snapshot) =>
+        {
+            var plan = new PlanCommand(ports, snapshot, PlanPurpose.Update, progress).Report(asked: null);
+            return new UpdateOffer(plan, view, CheckCommand.FindWarnings(ports, snapshot, plan));
+        });
+    }
 
     /// <summary>What you must fix first.</summary>
     public IReadOnlyList<Issue> FindObstacles()
@@ -85,6 +95,8 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view)
         });
         Write("When", DescribeStart());
         Write("Note", NoEarlyReturn);
+        foreach (var (head, text) in warnings.SelectMany(issue => issue.Lines("Warning")))
+            Write(head, text);
     }
 
     public string DescribeStart() => Refusals.FirstOrDefault(IsPassing) switch

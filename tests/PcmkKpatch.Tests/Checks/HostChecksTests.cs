@@ -23,12 +23,6 @@ public sealed class HostChecksTests
         HostChecks.Check(s_well with { Rooms = [new("/var/lib/kpatch", Fact.Known((long)mebibytes << 20))] })
             .Expect(expected);
 
-    [TestCase(Triggers.Working, null)]
-    [TestCase(Triggers.Missing, "warning updater.enabled")]
-    public void automatic_updates_are_safe_with_our_triggers(Triggers triggers, string? expected) => HostChecks
-        .Check(s_well with { Updaters = Fact.Known<IReadOnlyList<string>>(["a.timer"]) }, Fact.Known(triggers))
-        .Expect(expected);
-
     [Test]
     public void each_automatic_updater_is_reported_with_the_command_that_disables_it()
     {

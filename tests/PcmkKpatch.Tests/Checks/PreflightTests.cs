@@ -325,7 +325,7 @@ public sealed class PreflightTests
 
     private static NodePorts PortsOf(FakeForecast forecast) => new(
         null!, null!, null!, forecast, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
-        null!, null!, null!, null!, null!);
+        null!, null!, null!, null!, null!, null!, null!);
 
     /// <summary>
     /// Answers with what a test sets, by default that everything is fine. The tool of one call, or of all ("*"), can
@@ -368,6 +368,8 @@ public sealed class PreflightTests
         public IEnumerable<Forecast> DrainEach(IEnumerable<string> nodes) => nodes.Select(Drain);
 
         public Forecast Drain(string node) => Answer(nameof(Drain), Drained, $"drain of {node}");
+
+        public MoveTimes MoveTimes(string node) => default;
 
         public Forecast Loss(string node) => Answer(nameof(Loss), Lost, node);
 
