@@ -219,7 +219,9 @@ internal sealed partial class SimPorts(World world, SimNode node)
     }
 
     string? IHealth.RunCheck(string command, Func<bool>? mustEnd) => Words("Health.RunCheck", () =>
-        world.RunProgram(node.HealthCheckTime, mustEnd) ? node.HealthCheckFailure : null);
+        world.RunProgram(node.HealthCheckTime, mustEnd)
+            ? node.Hook.Programs.End(command, node.HealthCheckFailure)
+            : null);
 
     string? IPackages.Install(string package, Func<bool>? mustEnd) => Words("Packages.Install", () =>
     {
@@ -280,7 +282,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
     void IHost.ClearAbort() => Call("Host.ClearAbort", () => node.IsAbortRequested = false);
 
     string? IHost.RunGateCommand(string command, string release, PatchModule? module) =>
-        Words("Host.RunGateCommand", () => node.GateCommandFailure);
+        Words("Host.RunGateCommand", () => node.Hook.Programs.End(command, node.GateCommandFailure));
 
     // systemd also starts each of these units.
     ClusterStart IHost.ReadClusterStart(IReadOnlyList<string> units) =>
