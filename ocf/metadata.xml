@@ -33,7 +33,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default=""/>
     </parameter>
     <parameter name="soak" unique="0" required="0">
-      <longdesc lang="en">How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a warning or an oops, a systemd unit fails, corosync is not scheduled in time, or health_check fails; see rollback. Once in a rollout, the second node also waits that long while the first one carries services with the patch. 0: check once. Write a time such as 90s, 10min or 1h30min.</longdesc>
+      <longdesc lang="en">How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a warning or an oops, a part of the cluster software fails, corosync is not scheduled in time, or health_check fails; see rollback. A node also waits that long while its services run with the patch for the first time. 0: check once. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">how long a patched node is checked before it returns to service</shortdesc>
       <content type="string" default="60s"/>
     </parameter>
@@ -83,7 +83,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="0"/>
     </parameter>
     <parameter name="persist" unique="0" required="0">
-      <longdesc lang="en">Whether the patch is loaded at boot from then on. If so, it is copied to /var/lib/kpatch, and kpatch.service loads it from there. &quot;auto&quot;: if kpatch.service is installed. &quot;no&quot;: never; after a reboot a new run loads the patch again.</longdesc>
+      <longdesc lang="en">Whether the patch is loaded at boot from then on. &quot;auto&quot;: it is copied to /var/lib/kpatch, and kpatch.service or pcmk-kpatch-restore.service loads it from there. &quot;no&quot;: never; after a reboot a new run loads the patch again.</longdesc>
       <shortdesc lang="en">whether the patch is loaded at boot</shortdesc>
       <content type="string" default="auto"/>
     </parameter>
@@ -123,7 +123,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="0"/>
     </parameter>
     <parameter name="drain_timeout" unique="0" required="0">
-      <longdesc lang="en">How long it may take until no resource is active on the node, not counting live migrations. If it takes longer, the node returns to service without the patch and tries again after retry_delay. After three such runs in a row, the rollout halts. If the live migrations of a node take longer than half an hour, set this to at least that time. Otherwise the other nodes report that the run takes too long. Write a time such as 90s, 10min or 1h30min.</longdesc>
+      <longdesc lang="en">How long it may take until no resource is active on the node, not counting live migrations. If it takes longer, the node returns to service without the patch and tries again after retry_delay. After three such runs in a row, the rollout halts. If you do not set it, it is the sum of the timeouts of the cluster&apos;s operations for that, but at least the default. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">time limit for draining a node</shortdesc>
       <content type="string" default="10min"/>
     </parameter>
@@ -133,7 +133,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="60s"/>
     </parameter>
     <parameter name="confirm_timeout" unique="0" required="0">
-      <longdesc lang="en">How long it may take, after the node left standby, until all resources that were active before are active again. This includes shared storage (GFS2, OCFS2, shared LVM). If it takes longer, the rollout halts. Write a time such as 90s, 10min or 1h30min.</longdesc>
+      <longdesc lang="en">How long it may take, after the node left standby, until all resources that were active before are active again. This includes shared storage (GFS2, OCFS2, shared LVM). If it takes longer, the rollout halts. If you do not set it, it is the sum of the timeouts of the cluster&apos;s operations for that, but at least the default. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">time limit until all resources are active again</shortdesc>
       <content type="string" default="10min"/>
     </parameter>

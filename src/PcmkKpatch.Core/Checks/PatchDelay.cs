@@ -1,6 +1,6 @@
 namespace PcmkKpatch.Core.Checks;
 
-/// <summary>A node may lack a patch for a reason that is normal for a while, such as a hold. But not for good.</summary>
+/// <summary>A hold, or a similar reason, may keep a patch from a node for a while. But not for good.</summary>
 public static class PatchDelay
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(14);
@@ -8,7 +8,7 @@ public static class PatchDelay
     // After the end of min_age, every weekly window opens once in this time.
     private static readonly TimeSpan s_week = TimeSpan.FromDays(7);
 
-    /// <summary>Notes since when a patch is due. A newer one that replaces it meanwhile has waited just as long.</summary>
+    /// <summary>Notes since when a patch is due. A newer one that replaces it has waited just as long.</summary>
     public static FirstSeen Note(FirstSeen before, KernelView kernel, PatchChoice patch, DateTimeOffset now)
     {
         var isDue = DueWork.Find(reboot: null, patch, kernel).Count > 0;

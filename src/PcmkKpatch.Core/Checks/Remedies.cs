@@ -32,7 +32,7 @@ public sealed record Remedies(
     /// <param name="isPatchInstalled">You have installed a patch already, or a run does that.</param>
     public static string AfterRehearsal(bool isPatchInstalled) => isPatchInstalled
         ? $"allow the rollout: {Resume}"
-        : $"install the patch on all nodes (RHEL: {Catalogue.KernelPatchNotInstalled.Command}). Then run: {Resume}";
+        : $"install the patch on all nodes (RHEL: {Catalogue.HowToInstallPatch}). Then run: {Resume}";
 
     private string HowToAllow()
     {

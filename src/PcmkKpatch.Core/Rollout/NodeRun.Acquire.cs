@@ -125,7 +125,9 @@ public sealed partial class NodeRun
         // While the window is closed, there is time for everything but what you have just requested.
         var isClosed = run.Rehearsal is null && issue.Id != Catalogue.UpdatePreparing.Id
             && run.Policy.Timetable().Open(Now.Wall) is null;
-        var isLong = isClosed || ScheduleChecks.IsOfTimetable(issue.Id) || issue.Id == Catalogue.ScheduleMinAge.Id;
+        // Each question about the replicas logs in to a database.
+        var isLong = isClosed || ScheduleChecks.IsOfTimetable(issue.Id) || issue.Id == Catalogue.ScheduleMinAge.Id
+            || issue.Id == Catalogue.ReplicaBehind.Id || issue.Id == Catalogue.ReplicaUnknown.Id;
         var poll = isLong ? s_windowPoll : s_idlePoll;
         // Before the first rollout, it is normal that none is allowed. Later, something has deleted the token. A run
         // that you started by hand before the first rollout had a token of its own.

@@ -11,7 +11,8 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     private const int Indent = 9;
 
     // A run would wait for these, and so does the update.
-    private static readonly string[] s_passing = ["schedule.", "token.", "rehearsal.", "update.", "approved."];
+    private static readonly string[] s_passing =
+        ["schedule.", "token.", "rehearsal.", "update.", "approved.", Catalogue.ReplicaStarting.Id];
 
     /// <summary>The nodes that take part, in their likely order.</summary>
     public IReadOnlyList<string> Nodes { get; } =

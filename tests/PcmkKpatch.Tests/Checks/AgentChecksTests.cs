@@ -57,7 +57,8 @@ public sealed class AgentChecksTests
     {
         var finding = Check(s_well with { Wrapping = wrapping, Wrapper = wrapper }).Single();
 
-        Assert.That((finding.Id, finding.Severity, finding.Command), Is.EqualTo((id, Severity.Error, command)));
+        var severity = wrapping == Wrapping.None ? Severity.Warning : Severity.Error;
+        Assert.That((finding.Id, finding.Severity, finding.Command), Is.EqualTo((id, severity, command)));
     }
 
     [TestCase(
@@ -71,9 +72,10 @@ public sealed class AgentChecksTests
     [TestCase("globally-unique", "false", "kpatch-clone", null, null)]
     [TestCase(
         "promotable", "true", "kpatch-clone", "error agent.promotable", "pcs resource meta kpatch-clone promotable=")]
-    [TestCase("clone-max", "1", "kpatch-clone", "error agent.clone-max", "pcs resource meta kpatch-clone clone-max=")]
     [TestCase(
-        "clone-max", "many", "kpatch-clone", "error agent.clone-max", "pcs resource meta kpatch-clone clone-max=")]
+        "clone-max", "1", "kpatch-clone", "warning agent.clone-max", "pcs resource meta kpatch-clone clone-max=")]
+    [TestCase(
+        "clone-max", "many", "kpatch-clone", "warning agent.clone-max", "pcs resource meta kpatch-clone clone-max=")]
     [TestCase("clone-max", "2", "kpatch-clone", null, null)]
     [TestCase(
         "clone-node-max",
@@ -126,7 +128,7 @@ public sealed class AgentChecksTests
     [Test]
     public void if_the_nodes_are_unknown_a_clone_max_is_still_reported() =>
         AgentChecks.Check(Fact.Known(Config(With(("clone-max", "9", "kpatch-clone")))), null)
-            .Expect("error agent.clone-max");
+            .Expect("warning agent.clone-max");
 
     // Without the constraint, the cluster would start an agent that is not installed.
     [Test]
@@ -160,7 +162,7 @@ public sealed class AgentChecksTests
         };
         var finding = Findings(config).Single();
 
-        Assert.That((finding.Id, finding.Severity), Is.EqualTo(("agent.opt-in", Severity.Error)));
+        Assert.That((finding.Id, finding.Severity), Is.EqualTo(("agent.opt-in", Severity.Warning)));
         Assert.That(finding.Command, Does.Match("^pcs constraint location kpatch-clone prefers a b"));
     }
 
@@ -184,7 +186,7 @@ public sealed class AgentChecksTests
     [TestCase("1h", "warning agent.interval-long")]
     [TestCase("1s", "warning agent.interval-short")]
     [TestCase("often", "warning agent.operation-unknown")]
-    [TestCase("0", "error agent.no-monitor")]
+    [TestCase("0", "warning agent.no-monitor")]
     public void the_monitor_needs_an_interval(string interval, string? expected) =>
         Check(Monitor(o => o with { Interval = interval })).Expect(expected);
 

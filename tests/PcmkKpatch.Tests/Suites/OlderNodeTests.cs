@@ -14,7 +14,7 @@ public sealed class OlderNodeTests
     {
         var story = new Story(new WorldOptions { Nodes = 2 });
         story.A.IsOldVersion = true;
-        Set(story, name);
+        Set(story, name, name == "window" ? "Sun 02:00-04:00" : "1");
 
         story.UntilAllPatched();
 

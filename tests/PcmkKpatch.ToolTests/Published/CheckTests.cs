@@ -194,7 +194,7 @@ internal sealed partial class CheckTests : IDisposable
     [Test]
     public void a_patch_that_crashed_another_node_is_not_loaded_at_boot_until_you_allow_it()
     {
-        const string Finding = "error kpatch.quarantined";
+        const string Finding = "warning kpatch.quarantined";
         const string Id = CibAdmin.QuarantinePrefix + "ab02-b";
         var file = _box.Library($"kpatch/{Release}/kpatch-1-2.ko");
         _box.Lay(file, "");
