@@ -57,7 +57,7 @@ internal sealed class Cib
     {
         var own = FindPrimitive(resource)?.Operations.FirstOrDefault(one => one.Name == operation)?.Timeout;
         var texts = own is { Length: > 0 } ? [own] : _operationDefaults.All("timeout");
-        return texts.Max(text => TimeText.ParseDuration(text, TimeSpan.FromDays(30))) ?? TimeSpan.FromSeconds(20);
+        return texts.Max(Durations.ReadAsPacemaker) ?? TimeSpan.FromSeconds(20);
     }
 
     /// <summary>How this agent, the shared storage and the cluster are configured.</summary>

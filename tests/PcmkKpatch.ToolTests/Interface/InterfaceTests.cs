@@ -22,7 +22,7 @@ internal sealed class InterfaceTests
     private static readonly string[] s_releases =
     [
         .. Directory.GetFiles(Items.Folder).Select(file => Path.GetFileNameWithoutExtension(file))
-            .Except(["samples", "conflicts"]).Order(StringComparer.Ordinal),
+            .Except(["samples", "conflicts", "retired"]).Order(StringComparer.Ordinal),
     ];
 
     private static readonly Lazy<HashSet<string>> s_current =
@@ -34,7 +34,8 @@ internal sealed class InterfaceTests
         var promised = Items.Read(release).Except(release == First ? Items.Read("conflicts") : []).ToList();
 
         Assert.That(promised.Select(Items.KindOf).Distinct(), Is.EquivalentTo(s_kinds));
-        Assert.That(string.Join('\n', promised.Where(item => !IsKept(item))), Is.Empty);
+        var gone = promised.Except(Items.Read("retired")).Where(item => !IsKept(item));
+        Assert.That(string.Join('\n', gone), Is.Empty);
     }
 
     [Test]
@@ -50,7 +51,8 @@ internal sealed class InterfaceTests
     // Otherwise it would be enough to replace a member by null.
     [Test]
     public void all_members_and_metrics_of_later_releases_have_data() => Assert.That(
-        s_releases.Except([First]).SelectMany(Items.Read).Where(item => !s_current.Value.Contains(item)), Is.Empty);
+        s_releases.Except([First]).SelectMany(Items.Read).Except(s_current.Value),
+        Is.EquivalentTo(Items.Read("retired").Intersect(Items.Read(Second))));
 
     [TestCaseSource(nameof(s_releases))]
     public void no_setting_of_a_release_refuses_a_run_or_is_an_error(string release)
