@@ -20,7 +20,7 @@ public static partial class Catalogue
     public static readonly IssueKind ReplicaBehind = new(
         "replica.behind",
         "a drain of {node} would lose data of {resource}, because {reason}",
-        "let the replica catch up, or repair the replication. {node} then continues by itself. See there: {command}")
+        "{node} continues by itself when a replica has caught up. If none does, run there: {command}")
     { ActionRequired = true };
 
     public static readonly IssueKind ReplicaStarting = new(

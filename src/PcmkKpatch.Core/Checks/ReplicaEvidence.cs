@@ -12,6 +12,7 @@ namespace PcmkKpatch.Core.Checks;
 public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string node, Policy policy, DateTimeOffset now)
 {
     private const string SapInstance = "heartbeat:SAPInstance";
+    private const string ShowResources = "crm_mon -1rf";
 
     // SAP's ERS copies the locks after its start, and its agent does not say when it has finished. And any replica
     // needs a moment after the run of its node: you are not notified of that.
@@ -51,11 +52,11 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
     {
         var replicas = FindReplicas(primary.Id);
         if (ReplicaTable.NameOf(primary) == SapInstance)
-            return CheckErs(primary, replicas);
+            return CheckErs(primary, replicas, ShowResources);
         if (ReplicaTable.Find(primary) is not { } rule)
             return Catalogue.ReplicaUnknown.With(node, primary.Id, $"its agent {primary.Agent} is not known to us");
         if (replicas.Count == 0)
-            return Catalogue.ReplicaBehind.With(node, primary.Id, "no replica runs on another node", "crm_mon -1rf");
+            return Catalogue.ReplicaBehind.With(node, primary.Id, "no replica runs on another node", ShowResources);
         var published = replicas.ToLookup(rule.Read, replica => replica.Node);
         List<NodeView> possible = [.. published[ReplicaState.CaughtUp], .. published[ReplicaState.Unknown]];
         var answer = possible.Count > 0 ? Ask(rule, primary, possible) : Fact.Known<IReadOnlyList<string>>([]);
@@ -108,14 +109,16 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
         var system = ReadSapName(server)[0];
         var all = FindSapInstances()
             .Where(resource => ReadSapName(resource) is [var sid, ['E', 'R', 'S', ..], ..] && sid == system).ToList();
-        List<Replica> replicas = [.. all.SelectMany(ers => FindReplicas(ers.Id))];
-        return all.Count > 0 ? CheckErs(server, replicas) : null;
+        if (all.Count == 0)
+            return null;
+        var command = all[0].Nodes.Any(IsHere) ? $"pcs resource move {all[0].Group ?? all[0].Id}" : ShowResources;
+        return CheckErs(server, [.. all.SelectMany(ers => FindReplicas(ers.Id))], command);
     }
 
-    private Issue? CheckErs(ResourceView server, List<Replica> replicas)
+    private Issue? CheckErs(ResourceView server, List<Replica> replicas, string command)
     {
         if (replicas.Count == 0)
-            return Catalogue.ReplicaBehind.With(node, server.Id, "its ERS runs on no other node", "crm_mon -1rf");
+            return Catalogue.ReplicaBehind.With(node, server.Id, "its ERS runs on no other node", command);
         var young = replicas.Find(ers => now - Replicas.ReadStart(ers.Instance.Id, ers.Node.Name) < s_timeToCopy);
         return young is null ? null : Catalogue.ReplicaStarting.With(node, server.Id, young.Node.Name);
     }

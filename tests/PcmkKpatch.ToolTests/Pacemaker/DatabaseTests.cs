@@ -58,6 +58,47 @@ internal sealed class DatabaseTests
         Assert.That(Ids("elm"), Is.Empty);
     }
 
+    [TestCase("SOK", "hana.takeover")]
+    [TestCase("SFAIL", "hana.takeover replica.behind")]
+    public void a_report_of_hana_counts_before_the_agent_has_changed_the_score(string report, string ids)
+    {
+        using var cib = new CibFile("hana-no-register").Replace(Register, Register.Replace("false", "true"));
+        BringToRest(cib);
+        cib.Publish("elm", ("hana_xyz_site", "B"));
+
+        cib.SetProperty("hana_xyz_site_srHook_B", report);
+
+        Assert.That(Ids("oak"), Is.EqualTo(ids));
+    }
+
+    [Test]
+    public void the_node_of_ascs_waits_two_minutes_after_the_start_of_ers([Values("start", "monitor")] string operation)
+    {
+        static string Instance(string id, string name) =>
+            $"""<primitive id="{id}" class="ocf" provider="heartbeat" type="SAPInstance">"""
+            + $"""<instance_attributes id="{id}-p"><nvpair id="{id}-n" name="InstanceName" value="{name}"/>"""
+            + "</instance_attributes></primitive>";
+        using var cib = new CibFile("hana-no-register")
+            .Replace("heartbeat\" type=\"SAPHana", "pacemaker\" type=\"Stateful")
+            .Add("configuration/resources", Instance("ascs", "RH1_ASCS00_ascs"))
+            .Add("configuration/resources", Instance("ers", "RH1_ERS10_ers"))
+            .Add("configuration/constraints", """<rsc_location id="a" rsc="ascs" node="oak" score="500"/>""")
+            .Add("configuration/constraints", """<rsc_location id="e" rsc="ers" node="elm" score="500"/>""");
+        BringToRest(cib);
+        string IdsAfter(int seconds)
+        {
+            var document = cib.Xml;
+            var started = document.Descendants("lrm_rsc_op").Single(op =>
+                op.Attribute("id")!.Value == "ers_last_0" && op.Attribute("rc-code")!.Value == "0");
+            started.SetAttributeValue("operation", operation);
+            started.SetAttributeValue("last-rc-change", DateTimeOffset.UtcNow.ToUnixTimeSeconds() - seconds);
+            document.Save(cib.Path);
+            return Ids("oak");
+        }
+
+        Assert.That((IdsAfter(60), Ids("elm"), IdsAfter(125)), Is.EqualTo(("replica.starting", "", "")));
+    }
+
     private static void BringToRest(CibFile cib)
     {
         // An instance is only promoted after it has started.
@@ -81,7 +122,7 @@ internal sealed class DatabaseTests
             using var forecast = new PacemakerForecast();
             var ports = new NodePorts(
                 null!, null!, null!, forecast, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
-                null!, null!, null!, null!, null!, null!, null!, null!);
+                new Trials(), null!, null!, null!, null!, null!, null!, null!);
             var preflight = new Preflight(ports, Parameters.Defaults, node, ThisHost.Now())
             {
                 Cluster = PacemakerCluster.View(forecast.Mon(), node, quorumByMembership: true, isDcIdle: true),
