@@ -214,6 +214,7 @@ def test_a_run_waits_until_its_replica_has_caught_up_again(rollout):
 def test_with_the_hook_a_rollout_under_writes_needs_nobody_and_loses_no_row(rollout):
     lab, database = rollout.lab, Database(rollout.lab)
     old = database.primary()
+    rollout.change(order=f"node{3 - old}")
     lab.on(1, ["systemd-run", "--unit", "writer", "sh", "-c", WRITER])
     lab.wait_until("rows are written", lambda: lab.on(1, "test -s /var/log/committed", check=False).ok)
 
