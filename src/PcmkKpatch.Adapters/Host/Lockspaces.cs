@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Mono.Unix.Native;
 
 namespace PcmkKpatch.Host;
@@ -12,7 +11,7 @@ namespace PcmkKpatch.Host;
 /// </summary>
 /// <param name="root">The folder that holds sys and proc.</param>
 /// <param name="daemonSocket">The abstract socket of dlm_controld: DLMC_SOCK_PATH in its dlm_controld.h.</param>
-internal sealed partial class Lockspaces(string root = "/", string daemonSocket = "dlmc_sock") : ILockspaces
+internal sealed class Lockspaces(string root = "/", string daemonSocket = "dlmc_sock") : ILockspaces
 {
     public const string Gfs2 = "gfs2";
 
@@ -85,9 +84,9 @@ internal sealed partial class Lockspaces(string root = "/", string daemonSocket 
                 throw new ToolFailedException(At(MountInfo), null, $"has an unexpected line: {line}");
             yield return new SharedMount(
                 Kind: words[dash + 1],
-                Device: Unescape(words[dash + 2]),
+                Device: MountTable.Unescape(words[dash + 2]),
                 Number: words[2],
-                Point: Unescape(words[4]),
+                Point: MountTable.Unescape(words[4]),
                 Lockspace: null);
         }
     }
@@ -137,11 +136,4 @@ internal sealed partial class Lockspaces(string root = "/", string daemonSocket 
     }
 
     private string At(string path) => Path.Combine(root, path);
-
-    // Blanks, tabs, line breaks and backslashes are written as \040 and so on.
-    private static string Unescape(string word) =>
-        Octal().Replace(word, code => ((char)Convert.ToInt32(code.Groups[1].Value, 8)).ToString());
-
-    [GeneratedRegex(@"\\([0-7]{3})")]
-    private static partial Regex Octal();
 }

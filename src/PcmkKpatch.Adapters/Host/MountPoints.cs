@@ -15,7 +15,7 @@ internal static class MountPoints
     public static IReadOnlyList<StorageResource> Resolve(
         IReadOnlyList<StorageResource> resources, IEnumerable<SharedMount> mounts)
     {
-        var shared = mounts.Where(mount => !IsLocal(mount)).Select(mount => mount.Point).ToHashSet();
+        var shared = FindShared(mounts);
         return
         [
             .. resources.Select(resource => resource with
@@ -24,6 +24,10 @@ internal static class MountPoints
             }),
         ];
     }
+
+    /// <summary>The mount points of the file systems that may be frozen.</summary>
+    public static IReadOnlySet<string> FindShared(IEnumerable<SharedMount> mounts) =>
+        mounts.Where(mount => !IsLocal(mount)).Select(mount => mount.Point).ToHashSet();
 
     /// <param name="path">An absolute path.</param>
     /// <param name="shared">The mount points of file systems that may be frozen. Nothing in them is touched.</param>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Mono.Unix.Native;
 
@@ -7,7 +8,7 @@ namespace PcmkKpatch.Host;
 /// <param name="node">Reads this node's name in the cluster.</param>
 internal sealed class ThisHost(Func<string> node) : IHost
 {
-    private const string QuorumDevice = "corosync-qdevice.service";
+    private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(30);
 
     // Otherwise, newer versions of systemctl start a kernel that kexec has loaded, or only restart user space if
     // /run/nextroot exists; see systemctl(1). Then the boot loader does not start the planned kernel.
@@ -26,6 +27,9 @@ internal sealed class ThisHost(Func<string> node) : IHost
     // PublicationOnly does not keep a failure. At boot, the worker starts before the cluster knows the name.
     private readonly Lazy<string> _node = new(node, LazyThreadSafetyMode.PublicationOnly);
     private readonly Lazy<string> _bootId = new(() => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim());
+
+    private (long At, IReadOnlyList<ManagedItem> Managed, ClusterStart Answer)? _lastStart;
+    private bool _isDelayOver;
 
     public string BootId => _bootId.Value;
 
@@ -70,18 +74,26 @@ internal sealed class ThisHost(Func<string> node) : IHost
     public HookAnswer RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd) =>
         AdminProgram.RunHook(call, limit, mustEnd);
 
-    public ClusterStart ReadClusterStart(IReadOnlyList<string> units) => new(
-        FactReader.Try(() => SystemdUnits.Read("pacemaker.service").Enabled),
-        FactReader.Try(PacemakerSettings.ReadStartState),
-        FactReader.Try(() => IsLostAtBoot(Sbd.Unit)),
-        FactReader.Try(() => SystemdUnits.FindEnabled(units)))
+    public ClusterStart ReadClusterStart(IReadOnlyList<ManagedItem> managed, bool mayBeOld = false)
     {
-        LosesQuorumDevice = FactReader.Try(() => IsLostAtBoot(QuorumDevice)),
-        SbdDelay = FactReader.Try(Sbd.ReadDelay),
-        MissingModules = FactReader.Try(new KernelModules().FindMissingAtNextBoot),
-    };
+        if (mayBeOld && _lastStart is var (at, asked, last) && Stopwatch.GetElapsedTime(at) < s_recent
+            && !managed.Except(asked).Any())
+            return last;
+        var answer = BootPath.Read(managed);
+        _lastStart = (Stopwatch.GetTimestamp(), managed, answer);
+        return answer;
+    }
 
-    private static bool IsLostAtBoot(string unit) => SystemdUnits.MayRun(unit) && !SystemdUnits.Read(unit).Enabled;
+    public bool IsClusterDelayed()
+    {
+        if (_isDelayOver || !FactReader.Try(BootUnits.IsClusterDelayed).IsKnown(out var isDelayed, out _))
+            return false;
+        _isDelayOver = !isDelayed;
+        return isDelayed;
+    }
+
+    public IReadOnlyList<VolumeHolder> ReadVolumeHolders(IReadOnlyList<ManagedItem> stopped) =>
+        new VolumeHolders(stopped).Read();
 
     public Issue? FindInhibitor()
     {

@@ -34,6 +34,17 @@ internal sealed class BootLoader : IBootLoader
         return once.Length > 0 ? ReadMenu().ReleaseOf(once) : FindDefaultKernel(variables);
     });
 
+    /// <summary>Null if no boot loader that we know is installed.</summary>
+    public GrubEntry? ReadNextEntry() => IsInstalled
+        ? ReadMenu().FindNext(ReadVariables(), Grub is { } grub ? GrubMenu.ParseConfig(ReadConfig(grub)) : null)
+        : null;
+
+    /// <summary>Null if GRUB can read all files that lead to its menu.</summary>
+    public static BootObstacle? CheckConfigs() => Grub is { } grub
+        ? LoaderChecks.FindEfiConfigs().Append(FindConfig(grub))
+            .Select(file => LoaderChecks.CheckConfig(grub, file)).FirstOrDefault(obstacle => obstacle is not null)
+        : null;
+
     public string? FindWhyNoPatches(string release) => NodeFacts.Read() is { } facts && facts.NextKernel == release
         ? facts.WhyNoPatches
         : "this node has not looked for one yet; to do that now, run on it: pcmk-kpatch self-check";
@@ -46,13 +57,15 @@ internal sealed class BootLoader : IBootLoader
 
     public string? CheckFiles(string release) => Attempt.Run(() =>
     {
-        var files = ReadMenu().InitramfsOf(release, File.Exists);
+        var files = ReadMenu().FilesOf(release, File.Exists);
         foreach (var file in files.Where(file => !File.Exists(file) || ReadSize(file) == 0))
             throw new FormatException($"{file} is missing or empty");
         // The package has the kernel there on RHEL, and a script copies it to /boot. On SLES, /boot has a link to it.
         var (original, copy) = ($"/lib/modules/{release}/vmlinuz", $"/boot/vmlinuz-{release}");
         if (File.Exists(original) && ReadSize(copy) != ReadSize(original))
             throw new FormatException($"{copy} is not a complete copy of {original}");
+        if (!LoaderChecks.IsReadable(files[^1]))
+            throw new FormatException($"{files[^1]} is damaged");
     });
 
     public string? TryOnce(string release, string? afterwards) => Attempt.Run(() =>
@@ -138,8 +151,10 @@ internal sealed class BootLoader : IBootLoader
     }
 
     // On RHEL 8, the place of grub.cfg depends on the firmware.
-    private static string ReadConfig(string grub) => Files.ReadText(
-        Directory.Exists("/sys/firmware/efi") && File.Exists(EfiConfig) ? EfiConfig : $"/boot/{grub}/grub.cfg");
+    private static string FindConfig(string grub) =>
+        Directory.Exists("/sys/firmware/efi") && File.Exists(EfiConfig) ? EfiConfig : $"/boot/{grub}/grub.cfg";
+
+    private static string ReadConfig(string grub) => Files.ReadText(FindConfig(grub));
 
     // Null if GRUB has a menu of its own. RHEL still writes the entries that grubby shows, but GRUB does not know them.
     private static GrubSettings? ReadSettingsForGrubby()

@@ -28,6 +28,13 @@ internal static class GrubVariables
     }
 }
 
+/// <summary>What GRUB does when it starts an entry of its menu.</summary>
+/// <param name="Release">The kernel. Null if the name of its file does not tell.</param>
+/// <param name="Arguments">The arguments of the kernel.</param>
+/// <param name="Obstacles">What makes GRUB wait for you.</param>
+internal sealed record GrubEntry(
+    string? Release, IReadOnlyList<string> Arguments, IReadOnlyList<BootObstacle> Obstacles);
+
 /// <summary>GRUB's menu. What cannot be found in it is a <see cref="FormatException"/>.</summary>
 internal sealed class GrubMenu
 {
@@ -42,6 +49,9 @@ internal sealed class GrubMenu
 
     // An entry, or the variable with the saved one.
     private string _default = SavedEntry;
+
+    private bool _hasPassword;
+    private bool _waitsForChoice;
 
     private GrubMenu()
     {
@@ -71,6 +81,7 @@ internal sealed class GrubMenu
             {
                 Kernel = Value("kernel"),
                 Initramfs = Value("initrd").Split(' '),
+                Arguments = ReadWords($"root={Value("root")} {Value("args")}"),
             });
         }
 
@@ -82,12 +93,15 @@ internal sealed class GrubMenu
     {
         var menu = new GrubMenu();
         var open = new Stack<Entry>([menu._top]);
+        List<string> before = [];
         foreach (var words in config.Split('\n').Select(ReadWords))
         {
+            menu.NoteQuestion(words, before, open.Peek());
+            before = words;
             switch (words)
             {
                 case ["menuentry" or "submenu", var title, .., "{"]:
-                    var entry = new Entry(ReadId(words) ?? title, title);
+                    var entry = new Entry(ReadId(words) ?? title, title) { IsOpen = words.Contains("--unrestricted") };
                     open.Peek().Entries.Add(entry);
                     open.Push(entry);
                     break;
@@ -97,8 +111,12 @@ internal sealed class GrubMenu
                 case ["}"] when open.Count > 1:
                     open.Pop();
                     break;
-                case ["linux" or "linux16" or "linuxefi", var kernel, ..]:
-                    open.Peek().Kernel = kernel;
+                case ["linux" or "linux16" or "linuxefi", var kernel, .. var arguments]:
+                    (open.Peek().Kernel, open.Peek().Arguments) = (kernel, arguments);
+                    break;
+                // It starts a kernel without any menu.
+                case ["boot"] when open.Count == 1:
+                    menu._top.Entries.Insert(0, menu._top with { Id = First, Entries = [] });
                     break;
                 case ["initrd" or "initrd16" or "initrdefi", .. var files]:
                     open.Peek().Initramfs = files;
@@ -114,21 +132,60 @@ internal sealed class GrubMenu
         return menu;
     }
 
+    private void NoteQuestion(List<string> words, List<string> before, Entry within)
+    {
+        switch (words)
+        {
+            // Debian and Ubuntu may wait after a boot that has failed.
+            case ["set", "timeout=-1"] when !before.Contains("${recordfail}"):
+                _waitsForChoice = true;
+                break;
+            case ["set", var value] when value.StartsWith("superusers=", StringComparison.Ordinal):
+                _hasPassword = true;
+                break;
+            case ["cryptomount", "-a"] or ["cryptomount", "-u", _]:
+                within.IsEncrypted = true;
+                break;
+        }
+    }
+
+    /// <summary>What happens at the next boot.</summary>
+    /// <param name="variables">GRUB's environment.</param>
+    /// <param name="config">grub.cfg, which may be this menu itself.</param>
+    public GrubEntry FindNext(Dictionary<string, string> variables, GrubMenu? config)
+    {
+        var path = variables.GetValueOrDefault(GrubVariables.Next) is { Length: > 0 } once
+            ? once
+            : FindDefault(variables.GetValueOrDefault(GrubVariables.Saved, ""));
+        var entry = Follow(path) ?? throw NotInMenu(path);
+        const string Again = "in /etc/default/grub, and run update-grub or grub2-mkconfig";
+        var obstacles = new List<BootObstacle>();
+        if (config?._waitsForChoice == true)
+            obstacles.Add(new(Catalogue.RebootLoader, "GRUB waits for your choice", $"set GRUB_TIMEOUT=5 {Again}"));
+        if (_hasPassword && !entry.IsOpen)
+            obstacles.Add(new(Catalogue.RebootPassphrase, "GRUB has a password", "add --unrestricted to its entries"));
+        if (entry.IsEncrypted || config?._top.IsEncrypted == true)
+            obstacles.Add(new(Catalogue.RebootPassphrase, "GRUB unlocks a disk", "move /boot to a plain partition"));
+        return new(TryReleaseIn(entry.Kernel), entry.Arguments, obstacles);
+    }
+
     /// <summary>The release of a kernel's file, for example of /boot/vmlinuz-5.14.0-70.13.1.el9_0.x86_64.</summary>
     public static string ReleaseIn(string path) => TryReleaseIn(path)
         ?? throw new FormatException($"the boot loader starts \"{path}\", and this name does not contain a release");
 
     /// <summary>The kernel that starts by default.</summary>
     /// <param name="savedEntry">The saved entry in GRUB's environment. Empty if there is none.</param>
-    public string DefaultRelease(string savedEntry)
+    public string DefaultRelease(string savedEntry) => ReleaseOf(FindDefault(savedEntry));
+
+    private string FindDefault(string savedEntry)
     {
         if (_default != SavedEntry)
-            return ReleaseOf(_default);
+            return _default;
         // If the saved entry was removed, GRUB starts the first one of the same submenu: run_menu() in its
         // grub-core/normal/menu.c.
         var submenu = savedEntry[..(savedEntry.LastIndexOf('>') + 1)];
         string[] entries = [savedEntry, $"{submenu}{First}"];
-        return ReleaseOf(Array.Find(entries, Has) ?? First);
+        return Array.Find(entries, Has) ?? First;
     }
 
     /// <summary>The kernel that an entry starts.</summary>
@@ -137,7 +194,10 @@ internal sealed class GrubMenu
     /// </param>
     public string ReleaseOf(string path) => Follow(path) is { } entry
         ? ReleaseIn(entry.Kernel)
-        : throw new FormatException($"GRUB would start the entry \"{path}\", which is not in its menu");
+        : throw NotInMenu(path);
+
+    private static FormatException NotInMenu(string path) =>
+        new($"GRUB would start the entry \"{path}\", which is not in its menu");
 
     /// <summary>Whether the menu has this entry.</summary>
     public bool Has(string path) => Follow(path) is not null;
@@ -160,7 +220,11 @@ internal sealed class GrubMenu
     /// <summary>The files in /boot that GRUB loads as the initramfs of a kernel.</summary>
     /// <param name="release">The kernel.</param>
     /// <param name="exists">Says whether there is a file with that path.</param>
-    public IReadOnlyList<string> InitramfsOf(string release, Func<string, bool> exists)
+    public IReadOnlyList<string> InitramfsOf(string release, Func<string, bool> exists) =>
+        FilesOf(release, exists)[1..];
+
+    /// <summary>The same, after the file of the kernel itself.</summary>
+    public List<string> FilesOf(string release, Func<string, bool> exists)
     {
         static string WithoutDevice(string path) => path[(path.LastIndexOf(')') + 1)..];
         var entry = Follow(EntryFor(release));
@@ -173,8 +237,8 @@ internal sealed class GrubMenu
             : $"/boot/{Path.GetFileName(file)}";
         // tuned adds the variable $tuned_initrd.
         var files = (entry?.Initramfs ?? []).Select(WithoutDevice).Where(file => file.StartsWith('/'));
-        List<string> paths = [.. files.Select(Locate)];
-        return paths.Count > 0 ? paths : throw new FormatException("GRUB's menu has no initramfs for it");
+        List<string> paths = [Locate(kernel), .. files.Select(Locate)];
+        return paths.Count > 1 ? paths : throw new FormatException("GRUB's menu has no initramfs for it");
     }
 
     /// <summary>The change of GRUB's environment that makes this kernel the default.</summary>
@@ -263,7 +327,14 @@ internal sealed class GrubMenu
 
         public IReadOnlyList<string> Initramfs { get; set; } = [];
 
-        public List<Entry> Entries { get; } = [];
+        public IReadOnlyList<string> Arguments { get; set; } = [];
+
+        /// <summary>It starts without GRUB's password.</summary>
+        public bool IsOpen { get; init; }
+
+        public bool IsEncrypted { get; set; }
+
+        public List<Entry> Entries { get; init; } = [];
 
         /// <summary>Finds an entry of this submenu as GRUB does: by id, then by title, then by number.</summary>
         public Entry? Find(string name) =>

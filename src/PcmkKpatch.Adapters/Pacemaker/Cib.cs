@@ -75,6 +75,8 @@ internal sealed class Cib
             OperationDefaults = _operationDefaults.InForce,
             Storage = [.. Primitives.Select(ToStorageDefinition).OfType<StorageDefinition>()],
             Hana = [.. Primitives.Where(primitive => HanaDefinition.IsAgent(primitive.Agent)).Select(ToHanaDefinition)],
+            ResourceParameters = Primitives.DistinctBy(primitive => primitive.Id)
+                .ToDictionary(primitive => primitive.Id, primitive => primitive.InheritedParameters.WithReferences),
             KeptAway =
             [
                 .. _locations.Where(location => location is { IsNever: true, Node.Length: > 0 })

@@ -28,9 +28,10 @@ internal static class Sbd
     }
 
     /// <summary>Null if sbd does not start at boot, or starts without a delay.</summary>
-    public static SbdDelay? ReadDelay()
+    /// <param name="starts">Says whether the boot starts a unit.</param>
+    public static SbdDelay? ReadDelay(Func<string, bool> starts)
     {
-        if (!s_files.Any(File.Exists) || !SystemdUnits.Read(Unit).Enabled)
+        if (!s_files.Any(File.Exists) || !starts(Unit))
             return null;
         var settings = ReadSettings();
         var delay = settings.FindStartDelay(() => ReadHeader(settings.Disks));

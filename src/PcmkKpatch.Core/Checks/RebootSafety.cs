@@ -16,13 +16,31 @@ public static class RebootSafety
         .. QuorumChecks.Check(ports.Forecast, view),
         .. drain == DrainMode.None ? CheckShutdownLock(ports.Forecast, node) : [],
         .. MixtureChecks.Check(node, view),
-        .. CheckSetup(ports, view, node),
+        .. CheckSetup(ports, view, node, mayBeOld: false),
     ];
 
     /// <summary>The part that only you can fix. A node asks it before it takes the token.</summary>
     public static IEnumerable<Issue> CheckSetup(NodePorts ports, ClusterView view, string node) =>
+        CheckSetup(ports, view, node, mayBeOld: true);
+
+    /// <summary>
+    /// Why a node must not reboot after its packages have changed. Null if it may. The cluster is stopped there, so it
+    /// cannot tell what it manages. But an update does not enable what you have disabled.
+    /// </summary>
+    public static Issue? FindAfterUpdate(IHost host, string node, Policy policy)
+    {
+        var levels = policy.Levels(DrainMode.Standby, reboots: true);
+        Issue? Find() => CheckClusterStart(host.ReadClusterStart([]), node)
+            .FirstOrDefault(issue => levels.LevelOf(issue) == GateLevel.Refuse);
+        // A tool that fails once must not park the node.
+        return Find() is null ? null : Find();
+    }
+
+    private static IEnumerable<Issue> CheckSetup(NodePorts ports, ClusterView view, string node, bool mayBeOld) =>
     [
-        .. CheckClusterStart(ports.Host.ReadClusterStart(FindUnits(view)), node),
+        .. Fact.Try(ports.Forecast.Config).IsKnown(out var config, out var unknown)
+            ? CheckClusterStart(ports.Host.ReadClusterStart(ManagedItems.Find(view.Resources, config), mayBeOld), node)
+            : [Catalogue.RebootUnknown.With(node, unknown)],
         .. Fact.Try(ports.Forecast.Votes).IsKnown(out var votes, out var reason)
             ? CheckStartAlone(votes, node)
             : [Catalogue.SurvivableUnknown.With(reason)],
@@ -47,20 +65,23 @@ public static class RebootSafety
     }
 
     /// <summary>
-    /// The systemd units that the cluster runs on one node at a time. It is unknown which units an OCF agent starts.
-    /// </summary>
-    private static List<string> FindUnits(ClusterView view)
-    {
-        // Pacemaker also looks for a systemd unit if the class is "service".
-        var agents = view.Resources.Where(r => !r.IsClone).Select(r => r.Agent.Split(':', 2));
-        return [.. agents.Where(agent => agent[0] is "systemd" or "service").Select(agent => agent[^1])];
-    }
-
-    /// <summary>
     /// After the reboot, the node must join the cluster by itself, stay in our standby, and have its watchdog. It must
     /// not start a service that the cluster runs on another node.
     /// </summary>
-    public static IEnumerable<Issue> CheckClusterStart(ClusterStart start, string node)
+    public static IEnumerable<Issue> CheckClusterStart(ClusterStart start, string node) =>
+        CheckSteps(start, node).Concat(CheckSoftware(start, node));
+
+    private static IEnumerable<Issue> CheckSteps(ClusterStart start, string node)
+    {
+        var issues = start.Steps.SelectMany(step => step.IsKnown(out var obstacles, out var unknown)
+            ? obstacles.Select(obstacle => obstacle.Kind.With(node, obstacle.Reason, obstacle.Remedy))
+            : [Catalogue.RebootUnknown.With(node, unknown)]);
+        return start.IncompleteKernel is { } kernel
+            ? issues.Append(Catalogue.RebootKernelIncomplete.With(node, kernel.Release, kernel.Problem))
+            : issues;
+    }
+
+    private static IEnumerable<Issue> CheckSoftware(ClusterStart start, string node)
     {
         if (!start.IsEnabled.IsKnown(out var isEnabled, out var unknown))
             yield return Catalogue.RebootUnknown.With(node, unknown);
@@ -81,7 +102,7 @@ public static class RebootSafety
         if (!start.LosesQuorumDevice.IsKnown(out var losesDevice, out unknown))
             yield return Catalogue.RebootUnknown.With(node, unknown);
         else if (losesDevice)
-            yield return Catalogue.RebootQdeviceDisabled.With(node);
+            yield return DescribeLostQuorumDevice(start, node);
         if (!start.EnabledUnits.IsKnown(out var units, out unknown))
             yield return Catalogue.RebootUnknown.With(node, unknown);
         else if (units.Count > 0)
@@ -95,6 +116,14 @@ public static class RebootSafety
             yield return kind.With(node, missing.Kernel, string.Join(", ", missing.Names));
         }
     }
+
+    // If it was enabled, it would start corosync before the timer has elapsed.
+    private static Issue DescribeLostQuorumDevice(ClusterStart start, string node) => start.Delay == TimeSpan.Zero
+        ? Catalogue.RebootQdeviceDisabled.With(node)
+        : Catalogue.RebootQdeviceDisabled.With(node) with
+        {
+            Remedy = $"on {node}, run: systemctl add-wants pacemaker.service corosync-qdevice.service",
+        };
 
     // With shutdown-lock, what was active on a node that shuts down in an orderly way stays stopped until it is back.
     private static IEnumerable<Issue> CheckShutdownLock(IImpactForecast forecast, string node)

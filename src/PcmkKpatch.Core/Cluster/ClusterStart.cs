@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Core.Cluster;
 
 /// <summary>How the cluster software starts on a node.</summary>
-/// <param name="IsEnabled">systemd starts Pacemaker at boot.</param>
+/// <param name="IsEnabled">systemd starts Pacemaker at boot, at once or by a timer.</param>
 /// <param name="StartState">
 /// Pacemaker's PCMK_node_start_state. "default" keeps a standby; with another value, Pacemaker changes it when the node
 /// joins.
@@ -11,6 +11,15 @@ namespace PcmkKpatch.Core.Cluster;
 public sealed record ClusterStart(
     Fact<bool> IsEnabled, Fact<string> StartState, Fact<bool> LosesSbd, Fact<IReadOnlyList<string>> EnabledUnits)
 {
+    /// <summary>What is in the way at each step from the boot loader to Pacemaker.</summary>
+    public IReadOnlyList<Fact<IReadOnlyList<BootObstacle>>> Steps { get; init; } = [];
+
+    /// <summary>Null if the kernel of the next boot has all its files.</summary>
+    public IncompleteKernel? IncompleteKernel { get; init; }
+
+    /// <summary>How long after the boot a timer starts Pacemaker at the latest. Zero if there is none.</summary>
+    public TimeSpan Delay { get; init; }
+
     /// <summary>corosync-qdevice is running, but systemd does not start it at boot.</summary>
     public Fact<bool> LosesQuorumDevice { get; init; } = Fact.Known(false);
 
@@ -20,6 +29,15 @@ public sealed record ClusterStart(
     /// <summary>A known null means that the next kernel has all modules that are in use.</summary>
     public Fact<MissingModules?> MissingModules { get; init; } = Fact.Known<MissingModules?>(null);
 }
+
+/// <summary>Something that would stop a boot, or that the boot must not do.</summary>
+/// <param name="Kind">Its issue, which has the placeholders node, reason and remedy.</param>
+/// <param name="Reason">What it is.</param>
+/// <param name="Remedy">What you do about it.</param>
+public sealed record BootObstacle(IssueKind Kind, string Reason, string Remedy);
+
+/// <summary>A kernel whose file or initramfs is missing or damaged.</summary>
+public sealed record IncompleteKernel(string Release, string Problem);
 
 /// <summary>Kernel modules that are loaded now, but that the kernel of the next boot does not have.</summary>
 /// <param name="Kernel">Its release.</param>

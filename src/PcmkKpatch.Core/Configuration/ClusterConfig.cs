@@ -116,6 +116,10 @@ public sealed record ClusterConfig
     /// <summary>The resources that run SAP HANA with system replication.</summary>
     public IReadOnlyList<HanaDefinition> Hana { get; init; } = [];
 
+    /// <summary>The parameters of each resource, with all values that its rules may give. They may be secret.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<KeyValuePair<string, string>>> ResourceParameters { get; init; } =
+        new Dictionary<string, IReadOnlyList<KeyValuePair<string, string>>>();
+
     /// <summary>The agent's parameters, or why they are unknown.</summary>
     public Fact<Policy> Policy => Agents switch
     {

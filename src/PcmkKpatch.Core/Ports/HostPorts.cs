@@ -80,9 +80,16 @@ public interface IHost
     /// <param name="mustEnd">Is asked every few seconds. If it returns true, the program is killed.</param>
     HookAnswer RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd);
 
-    /// <summary>How the cluster software starts on this node. Does not throw.</summary>
-    /// <param name="units">The systemd units that only the cluster may start.</param>
-    ClusterStart ReadClusterStart(IReadOnlyList<string> units);
+    /// <summary>How this node boots, from its boot loader to Pacemaker. Does not throw.</summary>
+    /// <param name="managed">What only the cluster may start.</param>
+    /// <param name="mayBeOld">The last answer will do if it is recent. A node that waits asks again and again.</param>
+    ClusterStart ReadClusterStart(IReadOnlyList<ManagedItem> managed, bool mayBeOld = false);
+
+    /// <summary>The node has booted, and a timer has yet to start Pacemaker. False if that is unknown.</summary>
+    bool IsClusterDelayed();
+
+    /// <summary>What would still hold a volume when the cluster has stopped these.</summary>
+    IReadOnlyList<VolumeHolder> ReadVolumeHolders(IReadOnlyList<ManagedItem> stopped);
 
     /// <summary>Why this node must not be rebooted now. Null if nothing prevents it. Does not throw.</summary>
     Issue? FindInhibitor();

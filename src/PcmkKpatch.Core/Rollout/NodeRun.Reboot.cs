@@ -56,7 +56,10 @@ public sealed partial class NodeRun
     }
 
     private TimeSpan? FindLongestAbsence(Run run, TokenUse use) =>
-        Absence.FindLongest(ports.Trials.ReadHistories(), run.Node, isUpdate: use == TokenUse.Update);
+        Absence.FindLongest(ports.Trials.ReadHistories(), run.Node, isUpdate: use == TokenUse.Update)
+        ?? (ports.Host.ReadClusterStart([], mayBeOld: true).Delay is { Ticks: > 0 } delay
+            ? Policy.UsualAbsence + delay
+            : null);
 
     private StepResult PrepareReboot(Run run, KernelChange planned, KernelView kernel)
     {

@@ -34,6 +34,16 @@ public sealed partial class NodeRun
         };
     }
 
+    // Some clusters start minutes after the boot, so that a fence ends first. No time limit runs until then.
+    private StepResult? WaitForTimer(Run run)
+    {
+        if (run.Phase is Phase.Acquire or Phase.Update or Phase.Repair || !ports.Host.IsClusterDelayed())
+            return null;
+        var drainSince = run.Phase == Phase.Rejoin ? Now.Uptime : run.DrainSince;
+        run = run with { PhaseSince = Now.Uptime, DrainSince = drainSince };
+        return StepResult.Wait(run, s_idlePoll, $"waiting until a timer starts the cluster on {run.Node}");
+    }
+
     private static BootCause FindBootCause(Run run) => run switch
     {
         { Phase: Phase.Reboot, NewKernel.IsRebootRequested: true } => BootCause.PlannedReboot,

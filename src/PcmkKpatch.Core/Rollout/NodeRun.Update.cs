@@ -149,7 +149,7 @@ public sealed partial class NodeRun
         run = run.With(run.Update! with { IsInstalled = true });
         if (run.Update!.SkipsReboot)
             return GoToNext(run);
-        return (PrepareBootLoader(run.NewKernel!) ?? FindMissingModules(run)) is { } failure
+        return (PrepareBootLoader(run.NewKernel!) ?? FindWhyNoReturn(run)) is { } failure
             ? ParkAfterUpdate(run, failure)
             : GoToNext(run with { NewKernel = WithRebootRequested(run.NewKernel!) });
     }
@@ -173,14 +173,9 @@ public sealed partial class NodeRun
         return Prepare() is null ? null : Prepare();
     }
 
-    // The checks before the drain could not ask this, because the new kernel was not installed.
-    private string? FindMissingModules(Run run)
-    {
-        var levels = run.Policy.Levels(DrainMode.Standby, reboots: true);
-        string[] ids = [Catalogue.RebootModulesNeeded.Id, Catalogue.RebootModulesMissing.Id];
-        return RebootSafety.CheckClusterStart(ports.Host.ReadClusterStart([]), run.Node)
-            .FirstOrDefault(issue => ids.Contains(issue.Id) && levels.LevelOf(issue) == GateLevel.Refuse)?.ToString();
-    }
+    // The checks before the drain could not see the new kernel, nor what the scriptlets have done.
+    private string? FindWhyNoReturn(Run run) =>
+        RebootSafety.FindAfterUpdate(ports.Host, run.Node, run.Policy)?.ToString();
 
     // The new kernel may have no initramfs. If this fails, the old one can still be chosen at the console.
     private void KeepOldKernel(Run run)

@@ -31,6 +31,8 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             return ContinueAfterReboot(run);
         // systemctl soft-reboot: the worker was stopped, but the kernel still runs.
         run = run with { IsShutDown = false };
+        if (WaitForTimer(run) is { } wait)
+            return wait;
         // Check the patch again at every step. If it was removed or replaced, halt the rollout.
         if (run.Verdict == Verdict.Patched && !ports.Kernel.Read().HasInForce(run.Patch!))
         {

@@ -285,11 +285,21 @@ internal sealed partial class SimPorts(World world, SimNode node)
         Words("Host.RunGateCommand", () => node.Hook.Programs.End(command, node.GateCommandFailure));
 
     // systemd also starts each of these units.
-    ClusterStart IHost.ReadClusterStart(IReadOnlyList<string> units) =>
-        new(Fact.Known(!node.ClusterDisabledAtBoot), Fact.Known("default"), Fact.Known(false), Fact.Known(units))
-        {
-            MissingModules = Fact.Known(Packages.FindMissingModules()),
-        };
+    ClusterStart IHost.ReadClusterStart(IReadOnlyList<ManagedItem> managed, bool mayBeOld) => new(
+        Fact.Known(!node.ClusterDisabledAtBoot),
+        Fact.Known("default"),
+        Fact.Known(false),
+        Fact.Known<IReadOnlyList<string>>([.. managed.Where(it => it.Kind == ManagedKind.Unit).Select(it => it.Name)]))
+    {
+        Steps = [Fact.Known(node.BootObstacles)],
+        Delay = node.ClusterDelay,
+        MissingModules = Fact.Known(Packages.FindMissingModules()),
+    };
+
+    bool IHost.IsClusterDelayed() => world.Now < node.TimerElapsesAt;
+
+    IReadOnlyList<VolumeHolder> IHost.ReadVolumeHolders(IReadOnlyList<ManagedItem> stopped) =>
+        Call("Host.ReadVolumeHolders", () => node.VolumeHolders);
 
     Issue? IHost.FindInhibitor() =>
         node.IsChangingPackages ? Catalogue.RebootInhibited.With(node.Name, "dnf") : null;

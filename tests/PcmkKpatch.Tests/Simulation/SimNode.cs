@@ -90,6 +90,15 @@ internal sealed partial class SimNode
     /// <summary>"pcs cluster disable": the cluster software does not start at boot.</summary>
     public bool ClusterDisabledAtBoot { get; set; }
 
+    /// <summary>A timer starts the cluster that long after the boot.</summary>
+    public TimeSpan ClusterDelay { get; set; }
+
+    public TimeSpan TimerElapsesAt { get; private set; }
+
+    public IReadOnlyList<BootObstacle> BootObstacles { get; set; } = [];
+
+    public IReadOnlyList<VolumeHolder> VolumeHolders { get; set; } = [];
+
     /// <summary>Its release of Pacemaker is older than that of the other nodes.</summary>
     public bool HasOldPacemaker { get; set; }
 
@@ -308,7 +317,8 @@ internal sealed partial class SimNode
         _world.Laws.HasBooted(this);
         // The unit always starts it at boot, because the journal may have been lost.
         After(Timing.BootUnit, Worker.Start);
-        After(Timing.ClusterStart, () =>
+        TimerElapsesAt = _world.Now + ClusterDelay;
+        After(Timing.ClusterStart + ClusterDelay, () =>
         {
             if (!ClusterDisabled && !ClusterDisabledAtBoot)
                 _world.Cluster.Membership.Join(this);

@@ -189,7 +189,13 @@ internal class ForwardingHost(IHost inner) : IHost
     public HookAnswer RunHook(HookCall call, TimeSpan limit, Func<bool>? mustEnd) =>
         inner.RunHook(call, limit, mustEnd);
 
-    public virtual ClusterStart ReadClusterStart(IReadOnlyList<string> units) => inner.ReadClusterStart(units);
+    public virtual ClusterStart ReadClusterStart(IReadOnlyList<ManagedItem> managed, bool mayBeOld) =>
+        inner.ReadClusterStart(managed, mayBeOld);
+
+    public virtual bool IsClusterDelayed() => inner.IsClusterDelayed();
+
+    public virtual IReadOnlyList<VolumeHolder> ReadVolumeHolders(IReadOnlyList<ManagedItem> stopped) =>
+        inner.ReadVolumeHolders(stopped);
 
     public virtual Issue? FindInhibitor() => inner.FindInhibitor();
 

@@ -109,6 +109,8 @@ internal sealed class SbdTests
         Shell.WriteProgram("/usr/sbin/systemctl", $"""
             case $* in
                 is-active*) echo active ;;
+                get-default) echo pacemaker.service ;;
+                *Triggers*) printf '%s\n' Id=pacemaker.service LoadState=loaded ;;
                 *sbd.service*TimeoutStartUSec) echo 'TimeoutStartUSec={startTimeout}' ;;
                 *{disabled}*) printf '%s\n' LoadState=loaded UnitFileState=disabled ;;
                 *) printf '%s\n' LoadState=loaded UnitFileState=enabled ;;

@@ -41,6 +41,9 @@ TOOL_PACKAGES = (
 
 TOOLS = Tree("tools", "bookworm", TOOL_PACKAGES, parent=node_tree("bookworm"))
 
+# Tool tests take single programs from here. If these were installed, every test would find a boot loader and LVM.
+BOOT_TOOLS = Tree("boot-tools", "bookworm", ("grub-common", "cryptsetup-bin", "lvm2", "initramfs-tools-core", "psmisc"), "extract")
+
 # Each tree, and the space that it needs together with its parents.
 TREES = {
     # All that a cluster needs.
@@ -134,6 +137,8 @@ def command_line(tree: str, command: list) -> list:
     # The package sources and the certificates of this machine.
     shared += [Path(folder) for folder, sign in (("/etc/apt", "."), ("/etc/ssl", "certs/ca-certificates.crt")) if Path(folder, sign).exists()]
     environment = [f"{MARK}={tree}", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"]
+    if tree == "tools":
+        environment.insert(0, f"PCMK_KPATCH_BOOT_TOOLS={ensure_tree(BOOT_TOOLS, lambda text: print(text, file=sys.stderr))}")
     if dotnet := shutil.which("dotnet"):
         sdk = Path(dotnet).resolve().parent
         shared.append(sdk)
