@@ -29,6 +29,8 @@ ELSEWHERE = {
     "pcmk-kpatch update --cancel": ("test_update_two_nodes.py", 'request("--cancel"'),
     "pcmk-kpatch update --repair": ("updates.py", "pcmk-kpatch update --repair"),
     "pcs resource update kpatch patch=package": ("test_packages.py", "pcs resource update kpatch"),
+    "pcs resource update kpatch patch=package window='Sun 02:00-05:00'": ("test_packages.py", "pcs resource update kpatch"),
+    "pcs resource create kpatch ocf:pcmk:kpatch patch=package window='Sun 02:00-05:00' clone": ("test_runbooks.py", "pcs resource create kpatch"),
 }
 
 # Patterns of commands that cannot run on these nodes, and the reason.

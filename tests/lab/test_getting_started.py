@@ -30,7 +30,7 @@ class Reader:
     def skip_to(self, text: str) -> None:
         """Only commands that need a package repository may be left out."""
         while (command := self.left.pop(0)) != text:
-            assert command.startswith("dnf "), f"not run: {command}"
+            assert command.startswith("dnf ") or "patch=package" in command, f"not run: {command}"
 
 
 @pytest.mark.parametrize("nodes", [2, 3])

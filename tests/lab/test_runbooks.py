@@ -9,6 +9,7 @@ import pytest
 
 from conftest import brought_up
 from nodelab import Lab
+from packages import Repository
 from rollout import Rollout
 
 README = Path(__file__).resolve().parent.parent.parent / "README.md"
@@ -37,13 +38,15 @@ def node3(lab: Lab) -> dict:
 def test_the_commands_of_the_readme_roll_out_a_patch_in_its_window(rollout):
     lab = rollout.lab
     define = re.search(r"^    # (pcs resource create kpatch .*)$", README.read_text(), re.M).group(1)
+    repository = Repository(lab)
+    repository.prepare()
+    rollout.module = repository.offer(rollout.next_number())
     lab.on(1, define, timeout=120)
     lab.wait_until("the agent is started on all nodes", lambda: rollout.agents() == 3)
-    rollout.resume()
     # This window opens in two days, long after the test has ended.
     day = lab.on(1, "LC_ALL=C date -u -d '2 days' +%a").stdout.strip()
     rollout.change(window=f"{day} 01:00-02:00", timezone="UTC", soak="1s")
-    rollout.install_patch()
+    rollout.resume()
     lab.wait_until("every node waits for the window", lambda: all(
         "schedule.window: " in (node["state"] or "") for node in rollout.status()["nodes"]), 120)
     assert rollout.token() == "free" and all(rollout.insertions(index) == 0 for index in rollout.nodes)
@@ -52,6 +55,17 @@ def test_the_commands_of_the_readme_roll_out_a_patch_in_its_window(rollout):
     rollout.change(window="daily 00:00-24:00")
     rollout.wait_done(400)
     assert all(rollout.insertions(index) == 1 for index in rollout.nodes) and lab.fences() == []
+
+    # By default, a patch is only reported.
+    rollout.change(patch="")
+    repository.offer(rollout.next_number())
+    lab.on(2, "dnf -q makecache --refresh && pcmk-kpatch self-check", timeout=120)
+    status = lab.on(1, ["pcmk-kpatch", "status"], check=False)
+    assert status.exit_code == 2 and "pcs resource update kpatch patch=package" in " ".join(status.stdout.split()), status.stdout
+    assert "kernel.patch-not-installed" in lab.on(2, "journalctl -b -q -o cat -t pcmk-kpatch").stdout
+    repository.undo()
+    rollout.install_patch()
+    rollout.wait_done(400)
 
 
 def test_the_token_of_a_node_that_cannot_be_fenced(rollout):
