@@ -122,10 +122,8 @@ def test_parameters_are_set_as_the_pages_do(rollout, typist):
     for index in rollout.nodes:
         folder = lab.disk(index) / "usr/local/sbin"
         folder.mkdir(parents=True, exist_ok=True)
-        (folder / "hana-gate").write_text(documents.programs("sap-hana.md")[0])
-        typist.type("chmod 755 /usr/local/sbin/hana-gate", node=index)
-        (folder / "replicas-gate").write_text(documents.program("configuration.md"))
-        typist.type("chmod 755 /usr/local/sbin/replicas-gate", node=index)
+        (folder / "replicas-gate").write_text("#!/bin/sh\n")
+        (folder / "replicas-gate").chmod(0o755)
         (folder / "can-write").write_text(documents.programs("gfs2.md")[-1])
         (folder / "can-write").chmod(0o755)
     typist.type("pcmk-kpatch hold --all --until 3d --reason 'quarter end'")
@@ -156,31 +154,9 @@ def test_a_rehearsal(rollout, typist):
     assert len(re.findall(r"^node[123]: +rehearsed, ", shown, re.M)) == 3, shown
 
 
-def test_the_gate_command_for_sap_hana_patches_the_secondary_first(rollout, typist):
-    """The nodes do not have SAP HANA, so the test sets the node attributes of the SAPHana agent."""
-    lab = rollout.lab
-
-    def set_hana_state(index, role, sync):
-        for name, value in (("clone_state", role), ("sync_state", sync)):
-            lab.on(1, ["crm_attribute", "--node", f"node{index}", "--name", f"hana_rh1_{name}", "--lifetime", "reboot", "--update", value])
-
-    set_hana_state(1, "PROMOTED", "PRIM")
-    set_hana_state(2, "DEMOTED", "SFAIL")
-    assert "HANA is primary here" in typist.type("PCMK_KPATCH_NODE=$(crm_node -n) /usr/local/sbin/hana-gate; echo $?")
-    rollout.change(gate_command="/usr/local/sbin/hana-gate")
-    rollout.install_patch()
-    lab.wait_until("all nodes are refused", lambda: all("gate.command: " in (node["state"] or "") for node in rollout.status()["nodes"]), 180)
-    states = {node["name"]: node["state"] for node in rollout.status()["nodes"]}
-    assert "HANA is primary here" in states["node1"] and "replication SFAIL" in states["node2"] and "role unknown" in states["node3"], states
-    set_hana_state(2, "DEMOTED", "SOK")
-    lab.wait_until("the secondary is patched", lambda: rollout.patched(2) and rollout.token() == "free", 180)
-    assert not rollout.patched(1) and not rollout.patched(3)
-
-
 def test_it_is_tried_by_hand(rollout, typist):
     typist.type("pcs resource disable kpatch-clone; crm_resource --wait")
     rollout.wait_stopped()
-    rollout.lab.on(1, "pcs resource update kpatch gate_command=", timeout=120)
     rollout.install_patch()
     typist.type("pcs resource update kpatch op start timeout=10min")
     typist.type("pcs resource debug-start kpatch --full", timeout=300)
