@@ -9,11 +9,13 @@ public static class PatchDelay
     private static readonly TimeSpan s_week = TimeSpan.FromDays(7);
 
     /// <summary>Notes since when a patch is due. A newer one that replaces it has waited just as long.</summary>
-    public static FirstSeen Note(FirstSeen before, KernelView kernel, PatchChoice patch, DateTimeOffset now)
-    {
-        var isDue = DueWork.Find(reboot: null, patch, kernel).Count > 0;
-        return before.With(FirstSeen.Due, isDue ? $"{kernel.Release} {kernel.InForce}" : null, now);
-    }
+    public static FirstSeen Note(FirstSeen before, KernelView kernel, bool isDue, DateTimeOffset now) =>
+        before.With(FirstSeen.Due, isDue ? $"{kernel.Release} {kernel.InForce}" : null, now);
+
+    /// <summary>With patch=package, an offer counts, too: only a worker takes it, and none may have started.</summary>
+    public static bool IsDue(KernelView kernel, PatchChoice patch, string? offered, Policy policy) =>
+        DueWork.Find(reboot: null, patch, kernel).Count > 0
+        || (offered is not null && Parameters.IsPackage(policy.Patch) && policy.Approved is null);
 
     /// <param name="seen">What <see cref="Note"/> returned.</param>
     /// <param name="offered">The package with a newer patch that dnf offers. Null if there is none.</param>
@@ -38,8 +40,8 @@ public static class PatchDelay
         if (!node.HasJoined || NodeFindings.Parse(text) is not { Issues: [var issue] } found
             || found.At < FirstSeen.LastChange(node[AttributeNames.Since]))
             return null;
-        var isDue = NodeState.Parse(node.State).IsDue;
-        var isOver = issue.Id == Catalogue.PatchOverdue.Id ? isDue == false : isDue == true;
+        // You have just installed it.
+        var isOver = issue.Id == Catalogue.KernelPatchNotInstalled.Id && NodeState.Parse(node.State).IsDue == true;
         return isOver ? null : issue;
     }
 }

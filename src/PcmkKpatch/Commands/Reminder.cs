@@ -8,12 +8,12 @@ internal static class Reminder
     /// <param name="policy">The agent's parameters.</param>
     /// <param name="offered">The package with a newer patch that dnf offers, or null.</param>
     public static Issue? Find(NodePorts ports, Policy policy, string? offered) =>
-        PatchDelay.Check(Note(ports, policy, FirstSeenFile.Read()), offered, policy, DateTimeOffset.UtcNow);
+        PatchDelay.Check(Note(ports, policy, offered, FirstSeenFile.Read()), offered, policy, DateTimeOffset.UtcNow);
 
     /// <summary>Notes since when a patch is due, publishes the finding for "status", and notifies you once.</summary>
     public static void Update(NodePorts ports, Policy policy, string? offered)
     {
-        _ = FirstSeenFile.Update(before => Note(ports, policy, before));
+        _ = FirstSeenFile.Update(before => Note(ports, policy, offered, before));
         var issue = Find(ports, policy, offered);
         var text = issue is null ? "" : new NodeFindings(DateTimeOffset.UtcNow, [issue]).Text;
         NodeAttributes.PublishPrivately(AttributeNames.Lacks, text);
@@ -24,9 +24,10 @@ internal static class Reminder
         SelfCheckCommand.Announce(notice, policy);
     }
 
-    private static FirstSeen Note(NodePorts ports, Policy policy, FirstSeen before)
+    private static FirstSeen Note(NodePorts ports, Policy policy, string? offered, FirstSeen before)
     {
         var kernel = ports.Kernel.Read();
-        return PatchDelay.Note(before, kernel, ports.ChoosePatch(policy, kernel.Release), DateTimeOffset.UtcNow);
+        var isDue = PatchDelay.IsDue(kernel, ports.ChoosePatch(policy, kernel.Release), offered, policy);
+        return PatchDelay.Note(before, kernel, isDue, DateTimeOffset.UtcNow);
     }
 }

@@ -62,7 +62,7 @@ internal static class SelfCheckCommand
     private static int RemindWithoutAgent(NodePorts ports)
     {
         if (FactReader.Try(ports.Forecast.Config).OrNull()?.Policy.OrNull() is { } policy)
-            Reminder.Update(ports, policy, offered: null);
+            Reminder.Update(ports, policy, SelfCheck.FindOffered(ports));
         return Exit.NothingToDo;
     }
 

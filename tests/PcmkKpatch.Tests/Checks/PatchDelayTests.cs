@@ -8,6 +8,7 @@ namespace PcmkKpatch.Tests.Checks;
 public sealed class PatchDelayTests
 {
     private const string Offered = "kpatch-patch-5_14_0-362-1-2";
+    private static readonly KernelView s_kernel = new Story().A.Kernel.View();
     private static readonly DateTimeOffset s_start = new(2026, 3, 1, 0, 0, 0, TimeSpan.Zero);
 
     [TestCase(13, 0, null)]
@@ -46,8 +47,8 @@ public sealed class PatchDelayTests
     }
 
     [TestCase(true, "waiting schedule.hold: held", 0, true)]
-    [TestCase(true, "", 0, true)]
-    [TestCase(true, "patched", 0, false)]
+    [TestCase(true, "idle", 0, true)]
+    [TestCase(true, "patched", 2, false)]
     [TestCase(false, "idle", 0, true)]
     [TestCase(false, "due", 0, false)]
     [TestCase(false, "idle", 2, false)]
@@ -63,9 +64,15 @@ public sealed class PatchDelayTests
         Assert.That(found?.Id, Is.EqualTo(isShown ? issue.Id : null));
     }
 
-    private static FirstSeen Note(FirstSeen before, int? patch, int day) => PatchDelay.Note(
-        before,
-        new Story().A.Kernel.View(),
-        patch is { } number ? new PatchChoice.Found(SimDisk.Patch(number)) : new PatchChoice.None(),
-        s_start.AddDays(day));
+    [Test]
+    public void an_offer_that_no_worker_has_taken_is_due([Values("installed", "package")] string patch) => Assert.That(
+        PatchDelay.IsDue(s_kernel, new PatchChoice.None(), Offered, Parameters.Defaults with { Patch = patch }),
+        Is.EqualTo(patch == "package"));
+
+    private static FirstSeen Note(FirstSeen before, int? patch, int day)
+    {
+        PatchChoice choice = patch is { } one ? new PatchChoice.Found(SimDisk.Patch(one)) : new PatchChoice.None();
+        var isDue = PatchDelay.IsDue(s_kernel, choice, offered: null, Parameters.Defaults);
+        return PatchDelay.Note(before, s_kernel, isDue, s_start.AddDays(day));
+    }
 }
