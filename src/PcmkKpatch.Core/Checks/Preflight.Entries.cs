@@ -206,6 +206,8 @@ public sealed partial record Preflight
     private IReadOnlyList<Issue> CheckLockspaces() =>
         LockspaceChecks.Check(Ports.Lockspaces, Ports.Forecast, () => Cluster, Policy, Drain);
 
+    private IReadOnlyList<Issue> CheckVolumes() => VolumeChecks.Check(Ports, () => Cluster, Policy, Drain);
+
     private IEnumerable<Issue> CheckHealthProgram()
     {
         if (Policy.HealthCheck is { } program && Ports.Health.RunCheck(program) is { } complaint)

@@ -71,6 +71,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Cluster, Stage.Risk, on => DriftChecks.Check(on.Cluster, on.Now.Wall)),
         new(Scope.Node, Stage.Risk, on => MixtureChecks.Check(on.Node, on.Cluster)),
         new(Scope.ThisNode, Stage.Risk | Stage.Evacuation, on => on.CheckLockspaces()),
+        new(Scope.ThisNode, Stage.Risk | Stage.Evacuation, on => on.CheckVolumes()),
         new(Scope.ThisNode, Stage.Risk, on => on.CheckRollback()),
 
         // Your own programs come last, because they may take long.
@@ -194,7 +195,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
     /// </summary>
     public IEnumerable<Issue> FindToPublish() => Ports.Journal.Read().Run is { Phase: not Phase.Acquire }
         ? []
-        : CheckStandby().Concat(CheckLockspaces()).Select(Levels.Weigh).OfType<Issue>();
+        : CheckStandby().Concat(CheckLockspaces()).Concat(CheckVolumes()).Select(Levels.Weigh).OfType<Issue>();
 
     private IEnumerable<Issue> Find(Entry check) => check.Scope switch
     {
