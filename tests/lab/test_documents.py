@@ -228,9 +228,9 @@ def test_an_sos_report_has_our_files_and_no_secret(rollout, typist):
     for text in typist.all(r"sos report .*"):
         archive = re.search(r"(/\S+/sosreport-\S+\.tar\.\S+)", typist.type(text, timeout=300)).group(1)
         files = lab.on(1, ["tar", "-tf", archive]).stdout
-        for wanted in ("var/lib/pcmk-kpatch/last.json", "sos_extras/pcmk-kpatch/pcmk-kpatch_status", "sos_extras/pcmk-kpatch/journalctl_", "crm_mon"):
+        for wanted in ("sos_extras/pcmk-kpatch/pcmk-kpatch_collect", "crm_mon"):
             assert wanted in files, files
-        ours = lab.on(1, f"tar -xOf {archive} --wildcards '*/sos_extras/*' '*/pcmk-kpatch/*'; rm {archive}", timeout=120).stdout
+        ours = lab.on(1, f"tar -xOf {archive} --wildcards '*/sos_extras/*'; rm {archive}", timeout=120).stdout
         assert "kpatch_5_14_0" in ours and "phase" in ours and "not-to-be-seen" not in ours, ours
     lab.on(1, "crm_resource --resource fencing --delete-parameter passwd; rm /etc/pcmk-kpatch/somebodys-password", timeout=120)
 

@@ -84,7 +84,8 @@ def test_a_call_that_fails_halts_the_rollout_with_its_last_line(rollout):
     rollout.install_patch()
     rollout.wait_token("halted node=node1")
 
-    assert "drained has failed: exit code 7: no snapshot was taken" in rollout.status(2)["summary"]
+    assert "drained has failed: exit code 7" in rollout.status(2)["summary"] and "snapshot" not in rollout.token()
+    assert "no snapshot was taken" in rollout.output(1)
     assert take_calls(lab, 1)[-1] == "after-return patch hook-failed off" and not rollout.patched(1) and rollout.in_standby() == []
     lab.on(1, "rm /etc/fail-drained && pcmk-kpatch resume")
     rollout.wait_done()
