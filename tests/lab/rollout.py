@@ -100,6 +100,11 @@ class Rollout:
             raise LabError(f"node{index}: status: exit code {result.exit_code}: {result.stderr}")
         return json.loads(result.stdout)
 
+    def output(self, index: int) -> str:
+        """What `status` shows of the output of your programs on that node, in one line."""
+        shown = self.lab.on(index, ["pcmk-kpatch", "status"], check=False).stdout
+        return " ".join(" ".join(re.findall(r"^Output .*(?:\n {9}.*)*", shown, re.M)).split())
+
     def token(self) -> str:
         """The token's text, read without the product. If it is free, without the name of the next node."""
         for index in self.lab.running():

@@ -64,10 +64,10 @@ def test_the_gate_command_runs_on_each_node_and_its_output_is_shown(rollout, pol
     with Observer(rollout) as observer:
         rollout.install_patch()
         lab.wait_until("every node was refused", lambda: all(
-            f"node{i} asks: change freeze until monday" in rollout.journal(i)[-4000:] for i in rollout.nodes), 240)
+            f"node{i} asks: change freeze until monday" in rollout.output(i) for i in rollout.nodes), 240)
         assert not any(rollout.patched(i) for i in rollout.nodes) and rollout.in_standby() == []
-        shown = lab.on(2, ["pcmk-kpatch", "plan", "--json", "--node", "node2"], check=False, timeout=120)
-        assert shown.exit_code == 2 and "change freeze until monday" in shown.stdout
+        shown = lab.on(2, ["pcmk-kpatch", "plan", "--node", "node2"], check=False, timeout=120)
+        assert shown.exit_code == 2 and "change freeze until monday" in " ".join(shown.stdout.split())
         for index in rollout.nodes:
             lab.on(index, f"ln -sf /bin/true {GATE}")
         rollout.wait_done()

@@ -42,7 +42,7 @@ def test_an_unrelated_unit_that_fails_while_the_node_is_watched_parks_no_node(ro
         lab.on(running, ["systemctl", "reset-failed", "sick.service"])
 
 
-def test_ordinary_spellings_are_read_and_the_words_of_a_check_reach_every_node(rollout):
+def test_ordinary_spellings_are_read_and_the_words_of_a_check_stay_on_its_node(rollout):
     lab = rollout.lab
     script = "#!/bin/sh\n! test -e /root/sick || { echo 'Größe: 0'; echo 'Warning: old' >&2; exit 3; }\n"
     for index in rollout.nodes:
@@ -54,7 +54,8 @@ def test_ordinary_spellings_are_read_and_the_words_of_a_check_reach_every_node(r
         assert rollout.wait_holder_in("soak") == 2
         lab.on(2, ["touch", "/root/sick"])
         rollout.wait_token("parked", 120)
-        lab.wait_until("node1 shows the line of node2", lambda: "Größe: 0" in str(rollout.status(1)["nodes"]), 60)
+        lab.wait_until("node1 shows the exit code of node2", lambda: "exit code 3" in str(rollout.status(1)["nodes"]), 60)
+        assert "Größe: 0" in rollout.output(2) and "Größe" not in lab.on(1, ["pcmk-kpatch", "status"], check=False).stdout
         lab.on(2, ["rm", "/root/sick"])
         lab.on(2, ["pcmk-kpatch", "abort"], timeout=120)
     finally:
@@ -72,7 +73,8 @@ def test_a_failed_health_check_parks_the_node(rollout):
     running = rollout.wait_holder_in("soak")
     lab.on(running, ["touch", "/root/sick"])
     token = rollout.wait_token("parked", 120)
-    assert "the database is slow" in token.replace("%20", " ")
+    assert "exit code 3" in token.replace("%20", " ") and "the database is slow" in rollout.output(running)
+    assert "slow" not in lab.on(running, "cibadmin --query; pcmk-kpatch metrics").stdout
     assert rollout.in_standby() == [f"node{running}"]
     lab.on(running, ["rm", "/root/sick"])
     lab.on(running, ["pcmk-kpatch", "abort"], timeout=120)

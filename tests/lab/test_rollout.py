@@ -55,6 +55,7 @@ def test_it_works_without_the_kpatch_utility(rollout):
         rollout.install_patch()
         rollout.wait_done()
         assert [rollout.insertions(i) for i in rollout.nodes] == [1, 1, 1]
+        rollout.lab.on(1, f"ls /var/lib/kpatch/*/{rollout.module.file_name} /var/lib/pcmk-kpatch/persisted/build-*")
     finally:
         for index in rollout.nodes:
             rollout.lab.kpatch(index, True)

@@ -22,6 +22,10 @@ internal static class ProgramOutputFile
     public static IEnumerable<string> Explain(params IEnumerable<string?> texts) =>
         Outputs.Explain(string.Join('\n', texts), ReadLast);
 
+    /// <summary>The same, and for the reason of the last run that has ended here.</summary>
+    public static IEnumerable<string> ExplainWithLastRun(params IEnumerable<string?> texts) =>
+        Read().Count == 0 ? [] : Explain([.. texts, ReadLast()?.Reason]);
+
     /// <inheritdoc cref="ProgramOutputs.AddTo"/>
     public static Notice AddTo(Notice notice) => Outputs.AddTo(notice, ReadLast);
 

@@ -1,5 +1,3 @@
-using System.Security;
-using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml;
 
@@ -124,59 +122,4 @@ internal static partial class XmlText
 
     [GeneratedRegex("<error>([^<]*)</error>")]
     private static partial Regex ErrorElement();
-}
-
-/// <summary>
-/// Copies a CIB and masks the secrets in it, for a support archive. It writes the XML itself, because .NET's XML writer
-/// would make the program much larger, and a CIB has only elements and attributes.
-/// </summary>
-internal static class CibSecrets
-{
-    /// <param name="cib">The CIB.</param>
-    /// <param name="secrets">Learns each masked value.</param>
-    /// <exception cref="ToolFailedException">The CIB does not parse, so the secrets in it are unknown.</exception>
-    public static string Without(TextReader cib, Secrets secrets)
-    {
-        var text = new StringBuilder();
-        var open = new Stack<string>();
-        void CloseDownTo(int depth)
-        {
-            while (open.Count > depth)
-            {
-                var name = open.Pop();
-                text.Append(' ', 2 * open.Count).Append($"</{name}>\n");
-            }
-        }
-
-        XmlText.ForEachElement(CibAdmin.Name, cib, (reader, ancestors) =>
-        {
-            CloseDownTo(ancestors.Count);
-            var (name, isEmpty) = (reader.Name, reader.IsEmptyElement);
-            text.Append(' ', 2 * open.Count).Append($"<{name}");
-            CopyAttributes(reader, text, secrets);
-            text.Append(isEmpty ? "/>\n" : ">\n");
-            if (!isEmpty)
-                open.Push(name);
-        });
-        CloseDownTo(0);
-        return text.ToString();
-    }
-
-    // In an nvpair the attribute "name" says what "value" is. The element "parameters" has an attribute for each
-    // parameter. The recipient of an alert is often a webhook, whose address is as secret as a password. Elsewhere the
-    // attributes are Pacemaker's own, such as operation_key, and only passwords are masked.
-    private static void CopyAttributes(XmlReader reader, StringBuilder text, Secrets secrets)
-    {
-        var hasSecretValue = reader.Name == "recipient"
-            || (reader.GetAttribute("name") is { } name && Secrets.IsSecret(name));
-        var hasParameters = reader.Name == "parameters";
-        while (reader.MoveToNextAttribute())
-        {
-            var isSecret = (hasSecretValue && reader.Name == "value")
-                || (hasParameters ? Secrets.IsSecret(reader.Name) : Secrets.IsPassword(reader.Name));
-            if (isSecret)
-                secrets.Add(reader.Value);
-            text.Append($" {reader.Name}=\"{(isSecret ? Secrets.Mask : SecurityElement.Escape(reader.Value))}\"");
-        }
-    }
 }

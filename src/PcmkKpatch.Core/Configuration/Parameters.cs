@@ -83,7 +83,7 @@ public static class Parameters
         "health_check", "", "your own program that checks a node's health",
         "The absolute path of your own program that checks the node's health. It runs before the patch is loaded and "
         + "in each check afterwards, until the run ends. Exit code 0 means healthy. Any other exit code, or no "
-        + "result within 60 seconds, means unhealthy. The last line of its output is reported. Empty: no such "
+        + "result within 60 seconds, means unhealthy. Its last line is only shown on its node. Empty: no such "
         + "program.");
 
     private static readonly Parameter s_rollback = DeclareChoice(
@@ -174,8 +174,8 @@ public static class Parameters
         "gate_command", "", "your own program that decides whether a run may start",
         "The absolute path of your own program that decides whether a run may start on the node. It is called after "
         + "all other checks passed and before anything is changed. Exit code 0 allows the run. Any other exit code, "
-        + "a signal, or no result within 60 seconds refuses it, and the node tries again after retry_delay. The last "
-        + "line of its output is reported. If a patch is due, \"pcmk-kpatch plan\" calls it too, so it must not change "
+        + "a signal, or no result within 60 seconds refuses it, and the node tries again after retry_delay. Its last "
+        + "line is only shown on its node. If a patch is due, \"pcmk-kpatch plan\" calls it too, so it must not change "
         + "anything. The environment variables PCMK_KPATCH_NODE, PCMK_KPATCH_KERNEL, PCMK_KPATCH_PATCH and "
         + "PCMK_KPATCH_BUILD describe the run; in a rehearsal the last two are empty. Empty: no such program.");
 
@@ -193,7 +193,7 @@ public static class Parameters
         "The absolute path of your own program that is called four times in each run and rehearsal, with the argument "
         + "before-drain, drained, before-return and after-return. It may change things, and a call may come twice. If "
         + "the first call was made, the last one comes too. A call is killed after drain_timeout, or if a service "
-        + "needs the drained node. Any exit code but 0 halts the rollout. The last line of its output is reported. "
+        + "needs the drained node. Any exit code but 0 halts the rollout. Its last line is only shown on its node. "
         + "PCMK_KPATCH_NODE, PCMK_KPATCH_RUN, PCMK_KPATCH_TASK, PCMK_KPATCH_PATCH and PCMK_KPATCH_VERDICT describe "
         + "the run. Programs for PostgreSQL and apt are in /usr/share/pcmk-kpatch/hooks. Empty: no such program.");
 

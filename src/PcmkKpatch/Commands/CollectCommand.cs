@@ -1,12 +1,15 @@
 using System.Text;
+using System.Text.RegularExpressions;
+using PcmkKpatch.Support;
 
 namespace PcmkKpatch.Commands;
 
 /// <summary>
 /// pcmk-kpatch collect: one archive for a support case, with what this node knows about its runs, the cluster and its
-/// kernel, and without secrets. If something does not answer, the rest is still collected.
+/// kernel. It only has what is known to be harmless (law 17). If something does not answer, the rest is still
+/// collected.
 /// </summary>
-internal sealed class CollectCommand(IHost host, IKernel kernel)
+internal sealed partial class CollectCommand(IHost host, IKernel kernel)
 {
     private const string DefaultFolder = "/var/tmp";
     private const int LongestFile = 4 * 1024 * 1024;
@@ -15,12 +18,24 @@ internal sealed class CollectCommand(IHost host, IKernel kernel)
 
     // "status" and "check" wait for several tools.
     private static readonly TimeSpan s_commandDeadline = TimeSpan.FromSeconds(90);
-    private static readonly string[] s_folders = [Paths.State, Paths.Runtime, Paths.Configuration];
+
+    // Any other file stays on the node: the output of your programs and of dnf, and whatever you keep in these folders.
+    private static readonly string[] s_records =
+        [Paths.Last, Paths.Rehearsed, Paths.Probation, Paths.Fallback, Paths.Trial, Paths.Package];
+
+    private static readonly string[] s_foldersOfRecords = [Paths.Quarantine, Paths.History, Paths.Updates];
+
+    private static readonly string[] s_texts =
+    [
+        Paths.FirstSeen, Paths.Parameters, Paths.LastParameters, Paths.StartedBy, Paths.Progress, Paths.ActionRequired,
+        Paths.Announced, Paths.Published, Paths.Facts, Paths.SupportedKernels, Paths.EndOfLife, Paths.CveSeverities,
+    ];
 
     private static readonly string[] s_units =
     [
-        "pcmk-kpatch-run.service", "pcmk-kpatch-probation.service", "kpatch.service", "pacemaker.service",
-        "pacemaker_remote.service", "corosync.service", "sbd.service",
+        "pcmk-kpatch-run.service", "pcmk-kpatch-probation.service", "pcmk-kpatch-restore.service",
+        "pcmk-kpatch-update.service", "kpatch.service", "pacemaker.service", "pacemaker_remote.service",
+        "corosync.service", "sbd.service",
     ];
 
     private static readonly string[] s_unitProperties =
@@ -35,18 +50,19 @@ internal sealed class CollectCommand(IHost host, IKernel kernel)
         ("dnf", "--version"), ("systemctl", "--version"), ("uname", "-a"),
     ];
 
-    private readonly Secrets _secrets = new();
-    private bool _hasSecretsOfCib;
+    private readonly HarmlessText _words = new();
 
     public static Subcommand Define(Services services)
     {
-        var output = Subcommand.Text("--output", Subcommand.File, "The archive. Its folder must belong to root");
+        var output = Subcommand.Text(
+            "--output", Subcommand.File, "The archive, in a folder of root. With -, its parts are printed");
         return new(
             CommandGroup.Support, "collect", "make an archive for a support case, without secrets", [output],
             parsed => new CollectCommand(services.Host, services.Kernel).Execute(parsed.GetValue(output)))
         {
             Description = "Makes one archive for a support case: status, check, the journal, the configuration of the "
-                + "cluster and the kernel's messages. Secrets are masked. Look at it before you give it away.",
+                + "cluster and the kernel's messages. It only has what is known to be harmless, such as ids, "
+                + "agents, scores and times.",
             Example = "pcmk-kpatch collect --output /root/case.tar.gz",
         };
     }
@@ -55,21 +71,24 @@ internal sealed class CollectCommand(IHost host, IKernel kernel)
     public int Execute(string? output)
     {
         var (node, now) = (host.NameOfNode(), DateTimeOffset.UtcNow);
-        var path = Path.GetFullPath(output ?? DefaultPath(node, now));
-        if (WhyNot(path) is { } why)
+        var isPrinted = output == SupportArchive.ToOutput;
+        var path = isPrinted ? output! : Path.GetFullPath(output ?? DefaultPath(node, now));
+        if (!isPrinted && WhyNot(path) is { } why)
             return Terminal.Refuse(why);
-        using (var archive = new SupportArchive(path, now, _secrets))
+        LearnNames(node);
+        using (var archive = new SupportArchive(path, now, _words))
         {
-            AddCluster(archive);
-            AddProduct(archive);
+            // In this order, because the ids in each part are then known in the texts of the next ones.
+            var xml = new HarmlessXml(_words);
+            AddCluster(archive, xml);
+            AddProduct(archive, new HarmlessJson(_words, xml));
             AddKernel(archive);
             archive.Add("versions.txt", Versions);
             archive.End(Summary(node, now));
         }
 
-        Console.Out.WriteLine(path);
-        Console.Out.WriteLine("Known secrets are masked. Look at the archive before you give it away.");
-        Console.Out.WriteLine("Its MANIFEST says what is missing, and why.");
+        if (!isPrinted)
+            Console.Out.Write($"{path}\nIts MANIFEST says what is missing, and why.\n");
         return Exit.NothingToDo;
     }
 
@@ -92,54 +111,74 @@ internal sealed class CollectCommand(IHost host, IKernel kernel)
             : null;
     }
 
-    private string Summary(string node, DateTimeOffset begun)
-    {
-        var masked = _hasSecretsOfCib
-            ? "Masked: the values of all parameters with the name of a secret, and everything that looks like a secret."
-            : "Masked: everything that looks like a secret. The CIB could not be read, so the values of its secrets "
-                + "are not known: look at every file before you give the archive away.";
-        return $"""
-            pcmk-kpatch {ThisProgram.Version} collect on {PlainText.Clean(node, 200)}
-            Begun {TimeText.Utc(begun)}, ended {TimeText.Utc(DateTimeOffset.UtcNow)}
-            {masked}
+    private static string Summary(string node, DateTimeOffset begun) => $"""
+        pcmk-kpatch {ThisProgram.Version} collect on {PlainText.Clean(node, 200)}
+        Begun {TimeText.Utc(begun)}, ended {TimeText.Utc(DateTimeOffset.UtcNow)}
+        What is not known to be harmless is left out: {HarmlessText.Gap} stands for words, and withheld-N for a value.
 
-            """;
+        """;
+
+    private void LearnNames(string node)
+    {
+        var release = FactReader.Try(() => kernel.Read().Release).OrNull() ?? "";
+        var files = PatchModules().Select(file => Path.GetFileName(file));
+        foreach (var name in ReadModules().Concat(files).Concat([node, release, Environment.MachineName]))
+            _words.Learn(name);
     }
 
-    private void AddCluster(SupportArchive archive)
+    private void AddCluster(SupportArchive archive, HarmlessXml xml)
     {
-        // First, because the secrets in the CIB are masked in all other files, too.
-        archive.Add("cluster/cib.xml", () => WithoutSecrets(new StringReader(Ask("cibadmin", "--query"))));
-        archive.Add("cluster/cib-on-disk.xml", () => WithoutSecrets(new StreamReader(CibOnDisk.Path)));
-        archive.Add("cluster/crm_mon.txt", () => Ask("crm_mon", "-1", "-n", "-A", "-f", "-r"));
-        archive.Add("cluster/quorum.txt", () => Ask("corosync-quorumtool", "-s"));
-        archive.Add("cluster/links.txt", () => Ask("corosync-cfgtool", "-s"));
-        archive.Add("cluster/fences.txt", () => Ask("stonith_admin", "--history", "*", "--verbose"));
+        string AskForXml(string tool, params string[] arguments) => xml.Pass(tool, Ask(tool, arguments));
+        archive.Add("cluster/cib.xml", () => AskForXml("cibadmin", "--query"));
+        archive.Add("cluster/cib-on-disk.xml", () => xml.Pass(CibOnDisk.Path, File.ReadAllText(CibOnDisk.Path)));
+        archive.Add("cluster/crm_mon.xml", () => AskForXml("crm_mon", "--output-as=xml", "--inactive"));
+        archive.Add("cluster/quorum.txt", () => _words.Pass(Ask("corosync-quorumtool", "-s")));
+        archive.Add("cluster/links.txt", () => _words.Pass(Ask("corosync-cfgtool", "-s")));
+        archive.Add("cluster/fences.xml", () => AskForXml("stonith_admin", "--history", "*", "--output-as=xml"));
     }
 
-    private static void AddProduct(SupportArchive archive)
+    private void AddProduct(SupportArchive archive, HarmlessJson json)
     {
-        archive.Add("status.json", () => AskOurselves("status", "--json"));
-        archive.Add("check.json", () => AskOurselves("check", "--json"));
-        archive.Add("journal.txt", () => Journal(20_000, "--output=short-iso-precise", "--unit=pcmk-kpatch-*"));
-        var fields = string.Join(',', JournalEntries.FieldNames.Prepend("MESSAGE").Prepend("PRIORITY"));
-        archive.Add(
-            "notices.json",
-            () => Journal(10_000, "--output=json", $"--output-fields={fields}", "--identifier=pcmk-kpatch"));
-        var properties = $"--property={string.Join(',', s_unitProperties)}";
-        archive.Add("units.txt", () => Ask("systemctl", ["show", "--no-pager", properties, .. s_units]));
-        archive.Add(
-            "units-status.txt",
-            () => Ask("systemctl", "status", "--no-pager", "--full", "--lines=0", "pcmk-kpatch-*", "kpatch.service"));
-        archive.Add("run.json", UnfinishedRun);
-        foreach (var file in s_folders.SelectMany(FilesIn).Where(file => file != Paths.Journal).Take(MostFiles))
-            archive.Add($"files{file}", () => Content(file));
+        archive.Add("run.json", () => UnfinishedRun() is { } run ? json.Pass(run) : "there is no unfinished run\n");
+        var others = s_foldersOfRecords.SelectMany(folder => FilesIn(folder).AsEnumerable().Reverse())
+            .Where(file => OurRecord().IsMatch(file));
+        foreach (var file in s_records.Where(File.Exists).Concat(others).Take(MostFiles))
+            archive.Add($"files{file}", () => json.Pass(Content(file)));
+        archive.Add("status.json", () => json.Pass(AskOurselves("status", "--json")));
+        archive.Add("check.json", () => json.Pass(AskOurselves("check", "--json")));
+        // Only the file of a node has a name that is known.
+        var summaries = FilesIn(Paths.Summaries)
+            .Where(file => Path.GetFileNameWithoutExtension(file) is var name && _words.Pass(name) == name);
+        foreach (var file in summaries)
+            archive.Add($"files{file}", () => PassRecords(Content(file)));
+        foreach (var file in s_texts.Where(File.Exists))
+            archive.Add($"files{file}", () => _words.Pass(Content(file)));
+        archive.Add("notices.json", () => ReadNotices(json));
+        // Your programs log under their own names.
+        const string Ours = "--identifier=pcmk-kpatch";
+        string[] options = ["--output=short-iso-precise", "--unit=pcmk-kpatch-*", Ours, "--identifier=systemd"];
+        archive.Add("journal.txt", () => _words.Pass(Journal(20_000, options)));
+        string[] show = ["show", "--no-pager", $"--property={string.Join(',', s_unitProperties)}", .. s_units];
+        archive.Add("units.txt", () => _words.Pass(Ask("systemctl", show)));
+    }
+
+    private string PassRecords(string records)
+    {
+        _words.LearnRecord(records);
+        return _words.Pass(records);
+    }
+
+    private static string ReadNotices(HarmlessJson json)
+    {
+        var fields = string.Join(',', JournalEntries.FieldNames.Prepend("MESSAGE_ID").Prepend("MESSAGE,PRIORITY"));
+        var entries = Journal(10_000, "--output=json", $"--output-fields={fields}", "--identifier=pcmk-kpatch");
+        return string.Concat(
+            entries.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(entry => json.Pass(entry, false)));
     }
 
     private void AddKernel(SupportArchive archive)
     {
-        archive.Add("kernel/log.txt", () => KernelLog(5_000, "--priority=warning"));
-        archive.Add("kernel/livepatch-log.txt", LivepatchLog);
+        archive.Add("kernel/log.txt", ReadKernelLog);
         var patches = FilesIn("/sys/kernel/livepatch").Take(2000);
         archive.Add(
             "kernel/livepatch.txt",
@@ -150,61 +189,56 @@ internal sealed class CollectCommand(IHost host, IKernel kernel)
                 release: {kernel.Read().Release}
                 tainted: {ContentOrWhyNot("/proc/sys/kernel/tainted")}
                 lockdown: {ContentOrWhyNot("/sys/kernel/security/lockdown")}
-                command line: {ContentOrWhyNot("/proc/cmdline")}
+                command line: {_words.Pass(ContentOrWhyNot("/proc/cmdline"))}
 
                 """);
-        archive.Add("kernel/modules.txt", () => Content("/proc/modules"));
+        archive.Add("kernel/modules.txt", () => string.Concat(ReadModules().Select(name => $"{name}\n")));
         foreach (var module in PatchModules())
             archive.Add($"kernel/inspect{module}.json", () => AskOurselves("inspect", "--json", module));
     }
 
-    private static string LivepatchLog()
+    // Faults, their stacks, and live patches. Other lines may have anything, also the content of memory.
+    private string ReadKernelLog()
     {
-        static bool IsAboutPatches(string line) =>
-            line.Contains("livepatch", StringComparison.OrdinalIgnoreCase)
-            || line.Contains("kpatch", StringComparison.OrdinalIgnoreCase);
-        return string.Join('\n', KernelLog(20_000).Split('\n').Where(IsAboutPatches));
+        static bool IsWanted(string line) => KernelLog.IsFault(line.Split(" kernel: ", 2)[^1])
+            || line.Contains("+0x", StringComparison.Ordinal) || line.Contains("patch", StringComparison.Ordinal);
+        var lines = Journal(20_000, "--dmesg", "--boot", "--output=short-monotonic").Split('\n').Where(IsWanted);
+        return _words.Pass(string.Concat(lines.Select(line => $"{line}\n")));
     }
 
-    private static string KernelLog(int lines, params string[] options) =>
-        Journal(lines, ["--dmesg", "--boot", "--output=short-monotonic", .. options]);
+    // Only their names, because the file also has the addresses of the kernel.
+    private static IEnumerable<string> ReadModules() => (FactReader.Try(() => Content("/proc/modules")).OrNull() ?? "")
+        .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')[0]);
 
     // The patches from which this node chooses, and those that are loaded at boot.
     private List<string> PatchModules() => FactReader.Try(
-        () => PatchFolders.Of(kernel.Read().Release).SelectMany(FilesIn).Take(20).ToList()).OrNull() ?? [];
+        () => PatchFolders.Of(kernel.Read().Release).SelectMany(FilesIn).Where(PatchFolders.IsModule)
+            .Take(20).ToList()).OrNull() ?? [];
 
-    private static string Versions()
+    private string Versions()
     {
         var lines = s_versions.Select(version => $"{version.Tool}: {VersionOf(version.Tool, version.Option)}");
-        string[] all = [$"pcmk-kpatch: {ThisProgram.Version}", .. lines, ContentOrWhyNot("/etc/os-release"), ""];
+        var system = ContentOrWhyNot("/etc/os-release").Split('\n')
+            .Where(line => line.StartsWith("PRETTY_NAME=", StringComparison.Ordinal));
+        string[] all = [$"pcmk-kpatch: {ThisProgram.Version}", .. lines, .. system, ""];
         return string.Join('\n', all);
     }
 
-    private static string VersionOf(string tool, string option)
+    private string VersionOf(string tool, string option)
     {
         if (Tool.Find(tool) is null)
             return "not installed";
         var version = FactReader.Try(() => Tool.TryRun(tool, [option], s_deadline).Output);
-        return version.IsKnown(out var text, out var why) ? text.Trim().ReplaceLineEndings("; ") : $"not known: {why}";
-    }
-
-    private string WithoutSecrets(TextReader cib)
-    {
-        using (cib)
-        {
-            var text = CibSecrets.Without(cib, _secrets);
-            _hasSecretsOfCib = true;
-            return text;
-        }
+        return version.IsKnown(out var text, out var why) ? text.Split('\n')[0] : $"not known: {_words.Pass(why)}";
     }
 
     // The journal's file has two copies of the run, and much empty space.
-    private static string UnfinishedRun()
+    private static string? UnfinishedRun()
     {
         var entry = JournalFile.OfThisNode.Read();
         if (entry.Damaged is { } damaged)
             throw new ToolFailedException(Paths.Journal, null, damaged);
-        return entry.Run is null ? "there is no unfinished run\n" : Records.Text(entry.Run);
+        return entry.Run is null ? null : Records.Text(entry.Run);
     }
 
     private static string Journal(int lines, params string[] options)
@@ -236,7 +270,6 @@ internal sealed class CollectCommand(IHost host, IKernel kernel)
             AttributesToSkip = FileAttributes.ReparsePoint,
         };
         return FactReader.Try(() => Directory.EnumerateFiles(folder, "*", options)
-            .Where(file => !file.StartsWith(Paths.Scratch, StringComparison.Ordinal))
             .Order(StringComparer.Ordinal).ToList()).OrNull() ?? [];
     }
 
@@ -250,4 +283,8 @@ internal sealed class CollectCommand(IHost host, IKernel kernel)
         var bytes = new byte[LongestFile];
         return Encoding.UTF8.GetString(bytes, 0, file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false));
     }
+
+    // Its name is a time, an id, or both.
+    [GeneratedRegex(@"/(\d{8}T\d{6}Z-)?[\da-f]+\.json$")]
+    private static partial Regex OurRecord();
 }

@@ -66,9 +66,13 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
         .GroupBy(node => node.Detail, node => node.Name, StringComparer.Ordinal)
         .Select(group => new LiveLine("Detail", $"{LiveNode.Join([.. group], _nodes)}: {group.Key}"));
 
-    private IEnumerable<LiveLine> Outputs() => ProgramOutputFile
-        .Explain(report.Summary, query.Here.ActionRequired, _nodes.Find(node => node.Name == report.LocalNode)?.Detail)
-        .Select(line => new LiveLine("Output", $"{report.LocalNode}: {line}"));
+    private IEnumerable<LiveLine> Outputs()
+    {
+        var detail = _nodes.Find(node => node.Name == report.LocalNode)?.Detail;
+        return ProgramOutputFile
+            .ExplainWithLastRun(report.Summary, detail, query.Here.ActionRequired, report.LocalRun?.Why)
+            .Select(line => new LiveLine("Output", $"{report.LocalNode}: {line}"));
+    }
 
     private IEnumerable<LiveLine> Notes()
     {

@@ -8,9 +8,8 @@ namespace PcmkKpatch.ToolTests.Published;
 /// </summary>
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
-internal sealed class CollectTests : IDisposable
+internal sealed partial class CollectTests : IDisposable
 {
-    private const string Secret = "hunter2&<secret>";
     private readonly Sandbox _box = new("three-nodes");
     private readonly TempFolder _folder = new();
 
@@ -25,12 +24,10 @@ internal sealed class CollectTests : IDisposable
     [Test]
     public void collect_writes_an_archive_for_root_only_and_lists_missing_parts()
     {
-        _box.Lay(_box.State("history/run-0.json"), "{}");
+        _box.Lay(_box.State("history/20270105T081715Z-f9.json"), "{}");
         var journal = new JournalFile(_box.State(""));
         journal.Close(Runs.Full with { Reason = "the last one" });
         journal.Write(Runs.InPhase(Phase.Drain));
-
-        AddSecret();
 
         var answer = Collect();
 
@@ -41,10 +38,8 @@ internal sealed class CollectTests : IDisposable
         {
             Assert.That(Part("run.json"), Does.Contain("\"phase\": \"drain\""));
             Assert.That(Part("files/var/lib/pcmk-kpatch/last.json"), Does.Contain("the last one"));
-            Assert.That(Part("files/var/lib/pcmk-kpatch/history/run-0.json"), Is.EqualTo("{}"));
-            Assert.That(
-                Part("cluster/cib.xml"), Does.Contain("<nvpair id=\"fence-ip\" name=\"ip\" value=\"10.0.0.1\""));
-            Assert.That(Part("cluster/crm_mon.txt"), Does.Contain("n1"));
+            Assert.That(Part("files/var/lib/pcmk-kpatch/history/20270105T081715Z-f9.json"), Does.Contain("{}"));
+            Assert.That(Part("cluster/crm_mon.xml"), Does.Contain("<node name=\"n1\" id=\"1\" online=\"true\""));
             Assert.That(Part("cluster/quorum.txt"), Does.Contain("Quorate"));
             Assert.That(
                 Part("versions.txt"),
@@ -56,30 +51,8 @@ internal sealed class CollectTests : IDisposable
                 Part("MANIFEST"),
                 Does.Contain($"pcmk-kpatch {ThisProgram.Version} collect on n1")
                     .And.Contain("cluster/cib.xml: complete")
-                    .And.Contain("Masked: the values")
                     .And.Match("cluster/links.txt: missing: corosync-cfgtool: not installed on this node"));
         }
-    }
-
-    [Test]
-    public void the_archive_contains_no_secret_of_the_cib()
-    {
-        // What a run or an administrator wrote may contain a secret of the CIB.
-        _box.Lay(_box.State("last.json"), $"{{\"why\": \"the gate said {Secret}\"}}");
-        _box.Lay(_box.Runtime("action-required"), $"the health check said: --password {Secret}");
-        _box.Tool("corosync-quorumtool", $"echo 'quorum of {Secret}'");
-        AddSecret();
-
-        Collect();
-
-        Unpack();
-        Assert.That(Shell.Run("grep", ["-r", "-a", "-l", "hunter2", _folder.At("unpacked")]).Output, Is.Empty);
-        Assert.That(
-            Part("cluster/cib.xml"),
-            Does.Contain("<nvpair value=\"******\" name=\"passwd\" id=\"fence-passwd\"/>")
-                .And.Contain("<recipient id=\"hook-chat\" value=\"******\"/>")
-                .And.Contain("name=\"pcmk-kpatch-token\" value=\"free\""));
-        Assert.That(Part("files/var/lib/pcmk-kpatch/last.json"), Is.EqualTo("{\"why\": \"the gate said ******\"}"));
     }
 
     [Test]
@@ -95,9 +68,8 @@ internal sealed class CollectTests : IDisposable
         Assert.That(
             Part("MANIFEST"),
             Does.Contain("cluster/cib.xml: missing: cibadmin --query: exit code 102: no cluster here")
-                .And.Contain("The CIB could not be read")
                 .And.Contain("status.json: missing"));
-        Assert.That(Part("files/var/lib/pcmk-kpatch/last.json"), Is.EqualTo("{}"));
+        Assert.That(Part("files/var/lib/pcmk-kpatch/last.json"), Is.EqualTo("{}\n"));
     }
 
     [Test]
@@ -167,23 +139,6 @@ internal sealed class CollectTests : IDisposable
     }
 
     private Answer Collect() => _box.Verb("collect", "--output", Archive);
-
-    private void AddSecret()
-    {
-        var escaped = System.Security.SecurityElement.Escape(Secret);
-        _box.Cib.Token = "free";
-        _box.Cib.Add("configuration/resources", $"""
-            <primitive id="fence" class="stonith" type="fence_x"><instance_attributes id="fence-i">
-              <nvpair id="fence-ip" name="ip" value="10.0.0.1"/>
-              <nvpair value="{escaped}" name="passwd" id="fence-passwd"/>
-            </instance_attributes></primitive>
-            """);
-        _box.Cib.Add("configuration", """
-            <alerts><alert id="hook" path="/usr/local/bin/hook">
-              <recipient id="hook-chat" value="https://chat.invalid/hunter2-hook"/>
-            </alert></alerts>
-            """);
-    }
 
     private string Part(string name)
     {

@@ -40,6 +40,32 @@ internal sealed partial class PlanTests
         Assert.That(File.Exists(_box.State("output")), Is.False);
     }
 
+    // Law 17.
+    [Test]
+    public void what_it_prints_in_a_run_only_reaches_status_and_your_notify_program()
+    {
+        const string Output = "/var/lib/may-i printed: hunter2";
+        Want(Parameters + "gate_command=/var/lib/may-i\nnotify=/usr/bin/true\norder=n1,n2,n3\n");
+        Says("n3", "due");
+        _box.Mounts += "mkdir -p $fake/sysctl/random; echo boot1 >$fake/sysctl/random/boot_id";
+        _box.Tool("attrd_updater", "case $* in *--query*) exit 6;; esac");
+        _box.Tool("systemctl", "[ $1 = list-units ]");
+        _box.Tool("journalctl", "true");
+        Shell.WriteProgram(_box.Library("may-i"), "echo hunter2; exit 4");
+
+        var worker = _box.RunWorkerUntil("grep -qE 'run-postponed|cannot continue' /run/pcmk-kpatch/[ap]*");
+
+        Assert.That(_box.Started(), Does.Contain($"[{Output}]"), worker.Errors);
+        Assert.That(_box.Verb("status").Output, Does.Contain($"Output   n1: {Output}\n"));
+        string[] shared =
+        [
+            _cib.Text, worker.Errors, File.ReadAllText(_box.State("last.json")), _box.Verb("status", "--json").Output,
+        ];
+        Assert.That(shared, Has.All.Contains("gate.command"));
+        Assert.That(shared, Has.None.Contains("hunter2"));
+        Assert.That(_box.Verb("metrics").Output, Does.Contain("pcmk_kpatch_").And.Not.Contain("hunter2"));
+    }
+
     [Test]
     public void a_missing_or_world_writable_gate_command_refuses_the_run()
     {

@@ -2,35 +2,39 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 using System.Text;
-using System.Text.RegularExpressions;
 using Microsoft.Win32.SafeHandles;
 using Mono.Unix.Native;
 
-namespace PcmkKpatch.Commands;
+namespace PcmkKpatch.Support;
 
 /// <summary>
-/// A tar.gz of texts that only root can read. The MANIFEST says which parts are missing, and why. Secrets are masked in
-/// every part.
+/// A tar.gz of texts that only root can read, or the same texts on standard output. The MANIFEST says which parts are
+/// missing, and why.
 /// </summary>
 internal sealed class SupportArchive : IDisposable
 {
+    /// <summary>The path that means standard output.</summary>
+    public const string ToOutput = "-";
+
     private const int LongestPart = 16 * 1024 * 1024;
     private const long LongestArchive = 96L * 1024 * 1024;
     private readonly string _path;
     private readonly string _folder;
     private readonly DateTimeOffset _begun;
-    private readonly Secrets _secrets;
-    private readonly TarWriter _tar;
+    private readonly HarmlessText _words;
+    private readonly TarWriter? _tar;
     private readonly StringBuilder _manifest = new();
-    private readonly PosixSignalRegistration _onInterrupt;
+    private readonly PosixSignalRegistration? _onInterrupt;
     private long _length;
     private bool _isComplete;
 
     /// <summary>Creates the file. It must not exist.</summary>
-    public SupportArchive(string path, DateTimeOffset begun, Secrets secrets)
+    public SupportArchive(string path, DateTimeOffset begun, HarmlessText words)
     {
-        (_path, _begun, _secrets) = (path, begun, secrets);
+        (_path, _begun, _words) = (path, begun, words);
         _folder = Path.GetFileName(path).Split('.')[0];
+        if (path == ToOutput)
+            return;
         const OpenFlags Create = OpenFlags.O_WRONLY | OpenFlags.O_CREAT | OpenFlags.O_EXCL;
         var file = new SafeFileHandle(Posix.Open(path, Create), ownsHandle: true);
         // Ctrl-C still ends the process.
@@ -39,12 +43,12 @@ internal sealed class SupportArchive : IDisposable
         _tar = new TarWriter(compressed, TarEntryFormat.Pax);
     }
 
-    /// <summary>Adds a part, or notes why it is missing.</summary>
+    /// <summary>Adds a part that has only what is harmless, or notes why it is missing.</summary>
     public void Add(string name, Func<string> read)
     {
         try
         {
-            var text = _secrets.Redact(read());
+            var text = read();
             var isCut = text.Length > LongestPart;
             // The end is kept, because the newest lines are there.
             var bytes = Encoding.UTF8.GetBytes(isCut ? text[^LongestPart..] : text);
@@ -54,10 +58,9 @@ internal sealed class SupportArchive : IDisposable
             _length += bytes.Length;
             Note(name, isCut ? "cut: only the end is here" : "complete");
         }
-        catch (Exception e) when (
-            e is ToolFailedException or IOException or UnauthorizedAccessException or RegexMatchTimeoutException)
+        catch (Exception e) when (Failures.IsOfToolOrFile(e))
         {
-            Note(name, $"missing: {_secrets.Redact(e.Message).ReplaceLineEndings(" ")}");
+            Note(name, $"missing: {_words.Pass(e.Message).ReplaceLineEndings(" ")}");
         }
     }
 
@@ -73,12 +76,12 @@ internal sealed class SupportArchive : IDisposable
     {
         try
         {
-            _onInterrupt.Dispose();
-            _tar.Dispose();
+            _onInterrupt?.Dispose();
+            _tar?.Dispose();
         }
         finally
         {
-            if (!_isComplete)
+            if (!_isComplete && _tar is not null)
                 File.Delete(_path);
         }
     }
@@ -87,6 +90,12 @@ internal sealed class SupportArchive : IDisposable
 
     private void Write(string name, byte[] bytes)
     {
+        if (_tar is null)
+        {
+            Console.Out.Write($"==> {name} <==\n{Encoding.UTF8.GetString(bytes)}\n");
+            return;
+        }
+
         var entry = new PaxTarEntry(TarEntryType.RegularFile, $"{_folder}/{name}")
         {
             DataStream = new MemoryStream(bytes),
