@@ -57,12 +57,10 @@ internal sealed partial class PlanTests
 
         Assert.That(_box.Started(), Does.Contain($"[{Output}]"), worker.Errors);
         Assert.That(_box.Verb("status").Output, Does.Contain($"Output   n1: {Output}\n"));
-        string[] shared =
-        [
-            _cib.Text, worker.Errors, File.ReadAllText(_box.State("last.json")), _box.Verb("status", "--json").Output,
-        ];
+        string[] shared = [_cib.Text, worker.Errors, File.ReadAllText(_box.State("last.json"))];
         Assert.That(shared, Has.All.Contains("gate.command"));
         Assert.That(shared, Has.None.Contains("hunter2"));
+        Assert.That(_box.Verb("status", "--json").Output, Does.Contain("refused").And.Not.Contain("hunter2"));
         Assert.That(_box.Verb("metrics").Output, Does.Contain("pcmk_kpatch_").And.Not.Contain("hunter2"));
     }
 
