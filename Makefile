@@ -38,7 +38,7 @@ SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
 
-.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-update bench-plan bench-status bench-dnf bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
+.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb check-archive release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-update bench-plan bench-status bench-dnf bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-19s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -81,7 +81,7 @@ $(PORTABLE): $(PRODUCT) rpm/sysroot
 	$(call publish,out/portable,-p:SysRoot="$$root" -p:NativeOutputPath=$(CURDIR)/out/portable/native/)
 	rm -rf out/portable/native out/portable/*.xml out/portable/*.pdb out/portable/*.so
 
-check-abi: $(PORTABLE) ## prove that the portable programs start with RHEL 8's glibc and are position-independent
+check-abi: $(PORTABLE) ## prove that the portable programs start with the glibc of RHEL 8, 9 and 10, and are position-independent
 	@tests/package/check-abi out/portable
 
 # Units and manual pages name the folders that were chosen above.
@@ -159,6 +159,9 @@ deb: can-run-tools $(PORTABLE) out/ocf_pcmk_kpatch.7 ## build the Debian package
 
 check-deb: deb ## install, upgrade, remove and purge the Debian package with dpkg, in a root of its own
 	@tests/inside tools tests/package/check-deb out/deb/*.deb
+
+check-archive: can-run-tools $(PORTABLE) out/ocf_pcmk_kpatch.7 ## install and upgrade the release's archive while the agent is called, in a root of its own
+	@tests/inside tools tests/package/check-archive out/portable
 
 release: can-run-tools check-abi rpm deb ## write the release of the last commit to out/release: archive, packages, SBOM, checksums; list known vulnerabilities. KEY=… signs it, and writes a dnf repository
 	@$(if $(KEY),GNUPGHOME=$${GNUPGHOME:-$$HOME/.gnupg} GPG_TTY=$$(tty)) tests/inside tools rpm/release out/portable $(RID) "$(KEY)"

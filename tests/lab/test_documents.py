@@ -43,7 +43,7 @@ NOT_HERE = {
     r"dnf remove pcmk-kpatch": "make check-rpm runs dnf in a separate root",
     r"apt install \./pcmk-kpatch_.*\.deb": "make check-deb runs dpkg in a separate root",
     r"zypper install .*": "the nodes have no zypper",
-    r"tar -x .* pcmk-kpatch-.*\.tar\.gz": "only make release builds the archive",
+    r"tar -x .* pcmk-kpatch-.*\.tar\.gz && sh .*/install": "make check-archive runs it in a separate root",
     r"dnf .*install .*kpatch-patch = .*": "there is no repository; test_triggers.py installs such a package",
     r"dnf config-manager .*": "there is no repository; PackagesTests.cs sets the same option",
     r"dnf install kernel-.*": "the nodes use the kernel of their host",
@@ -113,8 +113,6 @@ def test_it_is_defined_with_pcs(rollout, typist):
     assert "Check" in typist.type("pcmk-kpatch check", codes=(0, 1, 2))
     typist.type("pcmk-kpatch resume")
     typist.type("pcmk-kpatch status")
-    typist.type("systemctl daemon-reload && systemctl preset pcmk-kpatch-run && journalctl --update-catalog")
-    typist.type("pcmk-kpatch keep-off --lift")
 
 
 def test_parameters_are_set_as_the_pages_do(rollout, typist):
