@@ -60,7 +60,7 @@ def mirror(tmp_path, monkeypatch):
     monkeypatch.setenv("no_proxy", "127.0.0.1")
     monkeypatch.setattr(rootfs, "HOST_LISTS", tmp_path / "lists")
     with Mirror(tmp_path) as mirror:
-        monkeypatch.setattr(rootfs, "_debian_sources", lambda _release: [mirror.source])
+        monkeypatch.setattr(rootfs, "debian_sources", lambda _release: [mirror.source])
         Thread(target=mirror.serve_forever, daemon=True).start()
         mirror.publish("1")
         yield mirror

@@ -176,14 +176,16 @@ internal sealed class TokenTests
         Assert.That(_cib.Value("other"), Is.EqualTo("1"));
     }
 
-    // cibadmin has the same exit code (105) for an unreadable CIB file and for a missing token. If the cluster does not
-    // run, it has 102, as the next test shows.
+    // cibadmin 2.1 has the same exit code (105) for an unreadable CIB file and for a missing token; 3.0.1 has 78.
+    // If the cluster does not run, it has 102, as the next test shows.
     [Test]
     public void no_token_is_created_in_an_unreadable_cib_file()
     {
         File.WriteAllText(_cib.Path, "<cib><configuration>");
         Assert.That(() => _tokens.Swap(null, Token.Free), Throws.TypeOf<ToolFailedException>());
-        Assert.That(_tokens.Swap(Token.Free, Held("n1")), Is.False);
+        var isSwapped = false;
+        var failure = Attempt.Run(() => isSwapped = _tokens.Swap(Token.Free, Held("n1")));
+        Assert.That((isSwapped, failure is null || failure.Contains("exit code 78")), Is.EqualTo((false, true)));
         Assert.That(_cib.Text, Is.EqualTo("<cib><configuration>"));
     }
 

@@ -204,6 +204,9 @@ internal sealed class CibFile : IDisposable
                 exec-time="1" queue-time="0" crm_feature_set="3.6.0" op-digest="{DigestOfNoParameters}"
                 transition-key="{action}" transition-magic="{status}:{exitCode};{action}"/>
             """));
+        // Since 3.0, the scheduler only compares the call ids of operations that name the same node.
+        foreach (var entry in state.Descendants("lrm_rsc_op"))
+            entry.SetAttributeValue("on_node", node);
         document.Save(Path);
         return this;
     }
@@ -227,7 +230,10 @@ internal sealed class CibFile : IDisposable
     public void AssertValid()
     {
         var answer = Shell.Run("crm_verify", ["-V", "--xml-file", Path]);
-        Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
+        // Our CIBs must suit older releases too, so they have a name that 3.0.2 has deprecated.
+        var isOnlyOldName = answer.Errors.Split('\n') is [var warning, "Configuration may need attention", ""]
+            && warning.StartsWith("warning: Support for legacy name 'stonith-enabled'", StringComparison.Ordinal);
+        Assert.That(answer.ExitCode, isOnlyOldName ? Is.EqualTo(78) : Is.Zero, answer.ToString());
     }
 
     // The scheduler's digest of an operation's parameters (calculate_xml_digest_v1).

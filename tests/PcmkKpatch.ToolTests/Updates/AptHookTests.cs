@@ -3,7 +3,7 @@ using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Updates;
 
-/// <summary>Our hook for apt, with the real apt and dpkg. Their database and their repository are in a folder.</summary>
+/// <summary>Our hook for apt, with the real apt and dpkg. Their database and repository are in a folder.</summary>
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class AptHookTests : IDisposable
@@ -14,7 +14,8 @@ internal sealed class AptHookTests : IDisposable
         export APT_CONFIG=$1/apt.conf DPKG_ADMINDIR=$1/dpkg PCMK_KPATCH_TASK=request PATH=/usr/sbin:/usr/bin
         offer() {
             rm -f debs/$1_*; mkdir -p $1/DEBIAN
-            printf 'Package: %s\nVersion: %s\nArchitecture: all\nMaintainer: x\nDescription: x\n' $1 $2 >$1/DEBIAN/control
+            printf 'Package: %s\nVersion: %s\nArchitecture: all\nMaintainer: x\nDescription: x\n' $1 $2 \
+                >$1/DEBIAN/control
             [ -z "${3:-}" ] || echo Depends: $3 >>$1/DEBIAN/control
             dpkg-deb --build $1 debs
             for deb in debs/*.deb; do

@@ -3,7 +3,7 @@ using PcmkKpatch.Updates;
 
 namespace PcmkKpatch.ToolTests.Updates;
 
-/// <summary>A script answers for systemctl, because no systemd runs here. The lab's test_hook.py has a real one.</summary>
+/// <summary>A script answers for systemctl, because no systemd runs here. test_hook.py has a real one.</summary>
 internal sealed class DependentUnitsTests
 {
     private const string Systemctl = """

@@ -163,7 +163,7 @@ rm -r "$package" "$package".deb"""
 
 def _mmdebstrap(wanted: Tree, target: Path, log: Path) -> None:
     release = wanted.release
-    sources = _debian_sources(release)
+    sources = debian_sources(release)
     command = [
         "mmdebstrap", "--mode=root", f"--variant={wanted.variant}", "--format=directory",
         '--aptopt=APT::Install-Recommends "false"',
@@ -219,7 +219,7 @@ def _logged(command: list, log: Path, stdin: str = "") -> None:
         raise LabError(f"{command[0]}: exit code {done.returncode}, see {log}:\n{tail}")
 
 
-def _debian_sources(release: str) -> list:
+def debian_sources(release: str) -> list:
     """The host's own Debian sources as one-line entries, for the given release instead of the host's."""
     host_release = _os_release().get("VERSION_CODENAME", "")
     if not host_release:
