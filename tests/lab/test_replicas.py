@@ -15,10 +15,11 @@ PREPARE = f"""
 set -e
 systemctl disable --quiet --now redis-server
 printf 'bind 0.0.0.0\\nrequirepass {PASSWORD}\\nmasterauth {PASSWORD}\\n' >>/etc/redis/redis.conf
+install -d -o mysql /var/log/mysql
 systemctl start mariadb
 mysql -e "grant all on *.* to copy@'%' identified by '{PASSWORD}'; grant all on *.* to copy@localhost identified by '{PASSWORD}';
     create database shop; create table shop.entries (number int)"
-systemctl disable --quiet --now mariadb
+systemctl disable --quiet --now mariadb mariadb.socket
 printf '[mysqld]\\nbind-address=0.0.0.0\\nlog-bin=bin\\nserver-id=%s\\n' "$(uname -n | tr -dc 0-9)" >/etc/mysql/mariadb.conf.d/99-lab.cnf
 """
 
@@ -27,7 +28,7 @@ set -e
 monitors="op monitor interval=5s timeout=60s op monitor interval=4s timeout=60s role=Promoted"
 pcs resource create cache ocf:heartbeat:redis $monitors promotable notify=true
 pcs resource create shop ocf:heartbeat:mysql binary=/usr/bin/mysqld_safe config=/etc/mysql/my.cnf socket=/run/mysqld/mysqld.sock \\
-    pid=/run/mysqld/mysqld.pid replication_user=copy replication_passwd={PASSWORD} $monitors promotable notify=true
+    pid=/run/mysqld/mysqld.pid log=/var/log/mysql/error.log replication_user=copy replication_passwd={PASSWORD} $monitors promotable notify=true
 """
 
 

@@ -59,7 +59,7 @@ internal static class ReplicaTable
         ["heartbeat:pgsqlms"] = new(ReadPaf, ReplicaTool.PsqlOfPaf, ShowPostgresql),
         ["linbit:drbd"] = new(ReadDrbd, ReplicaTool.Drbdsetup, "drbdadm status"),
         ["heartbeat:mysql"] = new(ReadMysql, ReplicaTool.Mysql, ShowMysql),
-        ["heartbeat:mariadb"] = new(ReadMysql, ReplicaTool.Mysql, ShowMysql),
+        ["heartbeat:mariadb"] = new(_ => ReplicaState.Unknown, ReplicaTool.Mysql, ShowMysql),
         // It is only promoted when it has synchronised: wait_for_sync().
         ["heartbeat:galera"] = new(replica => CaughtUpIf(replica.Instance.Promoted)),
         // Its score is set once, after the start: redis_monitor().
@@ -119,18 +119,13 @@ internal static class ReplicaTable
     }
 
     // check_slave(). A replica is readable while it lags by no more than max_slave_lag, which is an hour by default.
-    // The agent mariadb does not look at the lag.
+    // But one that is not readable may be fine: in 4.12, a monitor only looks at it if OCF_CHECK_LEVEL is set.
     private static ReplicaState ReadMysql(Replica replica)
     {
-        if (NameOf(replica.Instance) != "heartbeat:mysql")
-            return ReplicaState.Unknown;
-        return replica.Attribute(replica.Parameter("reader_attribute") ?? "readable") switch
-        {
-            "0" => ReplicaState.Behind,
-            "1" when int.TryParse(replica.Parameter("max_slave_lag"), out var seconds) && seconds <= MostSeconds =>
-                ReplicaState.CaughtUp,
-            _ => ReplicaState.Unknown,
-        };
+        var isStrict = int.TryParse(replica.Parameter("max_slave_lag"), out var seconds) && seconds <= MostSeconds;
+        return isStrict && replica.Attribute(replica.Parameter("reader_attribute") ?? "readable") == "1"
+            ? ReplicaState.CaughtUp
+            : ReplicaState.Unknown;
     }
 
     // monitor() in ag-helper/main.go of github.com/microsoft/mssql-server-ha gives each replica with synchronous commit

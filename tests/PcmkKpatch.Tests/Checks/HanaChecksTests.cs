@@ -67,7 +67,7 @@ public sealed class HanaChecksTests
         var policy = Timing.Policy with { Drain = drain, Rollback = rollback, Gates = gates };
         var preflight = new Preflight(SimPorts.Of(story.World, story.A), policy, "a", default)
         {
-            Cluster = Hana(Classic, "a", "b"),
+            Cluster = Hana(Classic, "a", "b").With("b", b => b.Publishing(("master-hana", "100"))),
         };
 
         var issues = preflight.Find(Scope.Node, Stage.Acquire);

@@ -35,7 +35,7 @@ public sealed class ReplicaEvidenceTests
     [TestCase("linbit:drbd", "master-db=40", "adjust_master_score=0 40 40 40", Unknown)]
     [TestCase("heartbeat:mysql", "readable=1", "", Unknown)]
     [TestCase("heartbeat:mysql", "readable=1", "max_slave_lag=5", "")]
-    [TestCase("heartbeat:mysql", "ready=0", "reader_attribute=ready", Behind)]
+    [TestCase("heartbeat:mysql", "ready=0,readable=1", "reader_attribute=ready,max_slave_lag=5", Unknown)]
     [TestCase("heartbeat:mariadb", "readable=0", "", Unknown)]
     [TestCase("heartbeat:galera", "master-db=100", "", Behind)]
     [TestCase("heartbeat:redis", "master-db=101", "", Unknown)]
@@ -51,7 +51,7 @@ public sealed class ReplicaEvidenceTests
     [TestCase("heartbeat:pgsqlms", "master-db=1000")]
     [TestCase("linbit:drbd", "master-db=10000")]
     [TestCase("linbit:drbd", "master-db=1000")]
-    [TestCase("heartbeat:mysql", "readable=1")]
+    [TestCase("heartbeat:mysql", "readable=0")]
     [TestCase("heartbeat:mariadb", "")]
     [TestCase("heartbeat:redis", "")]
     [TestCase("mssql:ag", "master-db=10")]
@@ -122,10 +122,10 @@ public sealed class ReplicaEvidenceTests
     [TestCase(Unknown)]
     public void gates_cannot_lower_it(string id) => Assert.That(GateLevels.Parse($"{id}=warn", out _), Is.Null);
 
-    [TestCase("readable=1", "")]
-    [TestCase("readable=0", Behind)]
+    [TestCase("master-db=10", "")]
+    [TestCase("master-db=-INFINITY", Behind)]
     public void of_another_node_only_what_is_published_is_known(string attributes, string ids) =>
-        Assert.That(Check(Database("heartbeat:mysql", attributes) with { LocalNode = "c" }, new()), Is.EqualTo(ids));
+        Assert.That(Check(Database("mssql:ag", attributes) with { LocalNode = "c" }, new()), Is.EqualTo(ids));
 
     [TestCase("b", "")]
     [TestCase("a", Behind)]
