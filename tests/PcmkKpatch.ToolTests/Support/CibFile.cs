@@ -230,10 +230,11 @@ internal sealed class CibFile : IDisposable
     public void AssertValid()
     {
         var answer = Shell.Run("crm_verify", ["-V", "--xml-file", Path]);
-        // Our CIBs must suit older releases too, so they have a name that 3.0.2 has deprecated.
-        var isOnlyOldName = answer.Errors.Split('\n') is [var warning, "Configuration may need attention", ""]
-            && warning.StartsWith("warning: Support for legacy name 'stonith-enabled'", StringComparison.Ordinal);
-        Assert.That(answer.ExitCode, isOnlyOldName ? Is.EqualTo(78) : Is.Zero, answer.ToString());
+        // Our CIBs must suit older releases too, so they have names that 3.0.2 has deprecated.
+        const string OldName = "warning: Support for legacy name 'stonith-";
+        var isOnlyOldNames = answer.Errors.Split('\n') is [_, .., "Configuration may need attention", ""] lines
+            && lines[..^2].All(line => line.StartsWith(OldName, StringComparison.Ordinal));
+        Assert.That(answer.ExitCode, isOnlyOldNames ? Is.EqualTo(78) : Is.Zero, answer.ToString());
     }
 
     // The scheduler's digest of an operation's parameters (calculate_xml_digest_v1).
