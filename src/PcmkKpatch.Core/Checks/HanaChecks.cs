@@ -23,8 +23,8 @@ public static class HanaChecks
     }
 
     /// <summary>The node runs the primary, or another part of its site.</summary>
-    public static bool IsPrimary(string node, string sid, List<ResourceView> instances, ClusterView view) =>
-        new HanaSystem(new(instances[0].Id, sid, AutomatedRegister: null), instances, view)
+    public static bool IsPrimary(string node, string sid, IReadOnlyList<ResourceView> instances, ClusterView view) =>
+        new HanaSystem(new(instances[0].Id, sid, AutomatedRegister: null), [.. instances], view)
             .DescribePrimaryRole(node) is not null;
 
     private static IEnumerable<Issue> Check(string node, HanaSystem system)
