@@ -77,9 +77,12 @@ internal static class AdminProgram
             return $"{path} is a folder";
         if (Syscall.access(path, AccessModes.F_OK) != 0)
         {
-            return path.Split(' ')[0] is var program && program != path && File.Exists(program)
-                ? $"\"{path}\" is not a file. The program gets no arguments: put them into a script"
-                : $"{path} is not installed on this node";
+            // What follows a space may be an argument, and so a secret (law 17).
+            var program = path.Split(' ')[0];
+            var shown = program == path ? path : $"{program} …";
+            return program != path && File.Exists(program)
+                ? $"\"{shown}\" is not a file. The program gets no arguments: put them into a script"
+                : $"{shown} is not installed on this node";
         }
 
         if (Syscall.access(path, AccessModes.X_OK) == 0)

@@ -96,8 +96,8 @@ public sealed partial class NodeRun
     // or been fenced, or until a failure is cleaned up.
     private StepResult? WatchForChange(Run run, ClusterView view)
     {
-        static IEnumerable<(string, string)> ListPlaces(IEnumerable<FailCount> failures) =>
-            failures.Select(failure => (failure.Resource, failure.Node));
+        static List<(string, string)> ListPlaces(IEnumerable<FailCount> failures) =>
+            [.. failures.Select(failure => (failure.Resource, failure.Node))];
         bool HasChanged(NodeView node) =>
             node.IsLost == run.NodeBaseline.Contains(node.Name) || node.LastFenced > Now.Wall - Elapsed(run);
         var (before, now) = (ListPlaces(run.FailureBaseline!), ListPlaces(view.Failures));

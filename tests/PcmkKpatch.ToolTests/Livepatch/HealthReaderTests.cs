@@ -35,7 +35,8 @@ public sealed class HealthReaderTests
     }
 
     [TestCase("/usr/bin/true", null)]
-    [TestCase("/usr/bin/true --quick", "gets no arguments")]
+    [TestCase("/usr/bin/true -p secret", "\"/usr/bin/true …\" is not a file. The program gets no arguments")]
+    [TestCase("/nowhere/tell -p secret", "/nowhere/tell … is not installed")]
     [TestCase("/usr/bin", "is a folder")]
     [TestCase("/nowhere/tell", "is not installed")]
     public void check_reports_a_path_that_names_no_program(string path, string? why) => Assert.That(
