@@ -128,7 +128,8 @@ internal sealed partial class Records : JsonSerializerContext
             Started = default,
             Phase = default,
             PhaseSince = default,
-            Policy = Parameters.Defaults,
+            // An older version has kept its limits, whatever the timeouts of the resources.
+            Policy = Parameters.Defaults with { DrainTimeoutGrows = false, ConfirmTimeoutGrows = false },
             Patch = patch,
             NewKernel = new KernelChange("", "") { Patch = patch },
             Rehearsal = new RehearsalNotes { Id = "" },

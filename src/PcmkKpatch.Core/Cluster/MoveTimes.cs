@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Core.Cluster;
 
 /// <summary>How long the cluster's own timeouts allow a drain, and the return after it, to take.</summary>
-public readonly record struct MoveTimes(TimeSpan Drain, TimeSpan Return)
+public sealed record MoveTimes(TimeSpan Drain, TimeSpan Return)
 {
     /// <summary>As if all operations ran one after the other.</summary>
     /// <param name="drain">The forecast of the drain.</param>

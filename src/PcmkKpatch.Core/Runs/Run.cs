@@ -162,15 +162,15 @@ public sealed record Run
     /// </summary>
     public TimeSpan? DrainSince { get; init; }
 
-    /// <summary>What the timeouts of the resources allow. Zero before the drain.</summary>
-    public MoveTimes MoveTimes { get; init; }
+    /// <summary>What the timeouts of the resources allow. Null before the drain, or if they do not count.</summary>
+    public MoveTimes? MoveTimes { get; init; }
 
     [JsonIgnore]
     public TimeSpan DrainLimit =>
-        Policy.DrainTimeoutGrows && MoveTimes.Drain > Policy.DrainTimeout ? MoveTimes.Drain : Policy.DrainTimeout;
+        Policy.DrainTimeoutGrows && MoveTimes?.Drain > Policy.DrainTimeout ? MoveTimes.Drain : Policy.DrainTimeout;
 
     [JsonIgnore]
-    public TimeSpan ConfirmLimit => Policy.ConfirmTimeoutGrows && MoveTimes.Return > Policy.ConfirmTimeout
+    public TimeSpan ConfirmLimit => Policy.ConfirmTimeoutGrows && MoveTimes?.Return > Policy.ConfirmTimeout
         ? MoveTimes.Return
         : Policy.ConfirmTimeout;
 
@@ -270,7 +270,8 @@ public sealed record Run
         last is { TimeTaken: { } time } && last.NewKernel is not null == withReboot
         // If it took longer, its worker was stopped for a while, or the clock was set. But a drain may take longer,
         // because it waits for live migrations.
-        && time - (last.DrainRecord?.DrainTime ?? TimeSpan.Zero) <= policy.LongestRun + last.MoveTimes.Return;
+        && time - (last.DrainRecord?.DrainTime ?? TimeSpan.Zero)
+            <= policy.LongestRun + (last.MoveTimes?.Return ?? TimeSpan.Zero);
 
     private static TimeSpan EstimateFirst(Policy policy, bool withReboot) =>
         policy.TransitionTimeout + policy.Soak + TimeSpan.FromMinutes(withReboot ? 30 : 10);

@@ -333,7 +333,7 @@ public sealed class LockspaceChecksTests
         public IEnumerable<Forecast> DrainEach(IEnumerable<string> nodes) =>
             throw new AssertionException(nameof(DrainEach));
 
-        public MoveTimes MoveTimes(string node) => default;
+        public MoveTimes MoveTimes(string node) => new(default, default);
 
         public Forecast Loss(string node) => throw new AssertionException(nameof(Loss));
 

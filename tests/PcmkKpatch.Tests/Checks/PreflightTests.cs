@@ -369,7 +369,7 @@ public sealed class PreflightTests
 
         public Forecast Drain(string node) => Answer(nameof(Drain), Drained, $"drain of {node}");
 
-        public MoveTimes MoveTimes(string node) => default;
+        public MoveTimes MoveTimes(string node) => new(default, default);
 
         public Forecast Loss(string node) => Answer(nameof(Loss), Lost, node);
 
