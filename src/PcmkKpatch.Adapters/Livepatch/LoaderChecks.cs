@@ -100,7 +100,8 @@ internal static class LoaderChecks
 
     private static bool IsStop(string name, string value) => name switch
     {
-        "init" => Path.GetFileName(value) is "sh" or "bash",
+        // Only of systemd is it known that it starts the cluster.
+        "init" => Path.GetFileName(value) is not ("systemd" or "init"),
         "systemd.mask" => value is BootUnits.Pacemaker or "corosync.service",
         // With a value, it says what follows an emergency.
         "rd.emergency" => value.Length == 0,

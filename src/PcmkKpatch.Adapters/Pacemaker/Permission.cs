@@ -17,6 +17,9 @@ internal static class Permission
             CibWriter.Run(CibAdmin.Name, ["--delete", "--xpath", Free]);
         }
 
+        // The agent has never been started in this boot.
+        if (!Directory.Exists(Paths.Runtime))
+            return;
         Files.Write(Paths.Woken, "");
         File.SetLastWriteTimeUtc(Paths.Woken, now);
     }

@@ -32,7 +32,7 @@ internal sealed partial class CheckTests : IDisposable
             "case $2 in kpatch.service | pacemaker.service) printf 'LoadState=loaded\\nUnitFileState=enabled\\n"
                 + "DropInPaths=/usr/lib/systemd/system/kpatch.service.d/pcmk-kpatch.conf\\nNeedDaemonReload=no\\n';; "
                 + "*) echo LoadState=not-found;; esac");
-        // A repository that has a patch for this kernel. It is not installed, which is a note.
+        // A repository that has a patch for this kernel. It is not installed, which is a warning.
         _box.Tool("dnf", Offering(Patch("1-3.el9_3", "patches")));
         _box.Tool("rpm", "echo 'package kpatch-patch-5_14_0-362_8_1 is not installed'; exit 1");
         var document = _cib.Xml;
@@ -64,10 +64,11 @@ internal sealed partial class CheckTests : IDisposable
     [Category("Gate")]
     public void check_reports_a_healthy_cluster_as_ready_and_changes_nothing()
     {
+        _box.Tool("dnf", Offering(Patch("0-0.el9_3", "patches")));
         var (before, left) = (_cib.Text, _box.Left());
         var answer = Check();
         Assert.That((answer.ExitCode, answer.Errors), Is.EqualTo((0, "")), answer.ToString());
-        Assert.That(answer.Output, Does.StartWith("Check    ready: 1 note\nNext     not checked yet: "));
+        Assert.That(answer.Output, Does.StartWith("Check    ready\nNext     not checked yet: "));
         Assert.That(_cib.Text, Is.EqualTo(before));
         Assert.That(_box.Left(), Is.EqualTo(left));
     }
@@ -83,7 +84,7 @@ internal sealed partial class CheckTests : IDisposable
                 root.GetProperty("outcome").GetString(),
                 root.GetProperty("local_node").GetString(),
                 root.GetProperty("version").GetString()),
-            Is.EqualTo(("ready", "n1", ThisProgram.Version)));
+            Is.EqualTo(("warnings", "n1", ThisProgram.Version)));
         Assert.That(
             root.GetProperty("nodes").EnumerateArray().Select(node =>
                 $"{node.GetProperty("name")} {node.GetProperty("checked_at").ValueKind} {node.GetProperty("kernel")}"),

@@ -126,6 +126,6 @@ internal sealed partial class PlanTests
         File.Delete(_box.Runtime("parameters"));
         Assert.That(Plan().Output, Does.Contain("(plan.parameters-unknown)"));
         _cib.Configure("soak=never\n");
-        Assert.That(Plan().Output, Does.Contain("(plan.parameters-unknown)").And.Contain("soak=never"));
+        Assert.That(Plan().Output, Does.Contain("(agent.parameter)").And.Contain("soak=never"));
     }
 }
