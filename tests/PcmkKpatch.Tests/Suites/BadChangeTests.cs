@@ -163,6 +163,25 @@ public sealed class BadChangeTests
     }
 
     [Test]
+    public void an_evacuation_that_a_lost_node_has_ended_is_repeated()
+    {
+        var (story, _) = Begin(nodes: 3, Change.Patch, "app", Harm.Warn, seconds: 20);
+        var (world, resources) = (story.World, story.World.Cluster.Resources);
+        story.When(call => call.Node.Disk.Journal?.Evacuation is Evacuation.Due, _ => resources.WillNotStop.Add("db"));
+        SimNode? FindDraining() =>
+            world.Nodes.Find(node => node.Disk.Journal is { Phase: Phase.Drain, Evacuation: Evacuation.Begun });
+        story.Until(() => FindDraining() is not null, "its drain begins", s_long);
+        var failed = FindDraining()!;
+
+        world.Nodes.FindLast(node => node != failed)!.Reboot();
+        story.Until(() => failed.Disk.Journal!.WhyServicesStay.Contains("was lost"), "its drain ends");
+        resources.WillNotStop.Clear();
+
+        story.Until(() => story.InOurStandby(failed) && failed.Running.Count == 0, "its services leave", s_long);
+        Assert.That(failed.Disk.Journal!.FailedEvacuations, Is.Zero);
+    }
+
+    [Test]
     public void you_may_end_the_standby_of_a_failed_node_while_its_services_leave()
     {
         var (story, _) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
