@@ -78,6 +78,9 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Run, Stage.Risk, on => on.CheckHealthProgram()),
         new(Scope.ThisNode, Stage.Risk | Stage.Evacuation, on => on.CheckGateCommand()),
         new(Scope.Run, Stage.Standby, on => on.Evidence.MayRestOnGateCommand ? on.CheckGateCommand() : []),
+
+        // A container may have been started since the gate, or while those programs ran.
+        new(Scope.Run, Stage.Standby, on => on.CheckVolumes()),
     ];
 
     /// <summary>The cluster. It is read if a check needs it.</summary>

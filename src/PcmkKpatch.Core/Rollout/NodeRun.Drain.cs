@@ -39,7 +39,7 @@ public sealed partial class NodeRun
             return Fail(run, Verdict.Refused, $"{lost} was lost before {run.Node} was drained");
         if (!IsStatePublished(run, view))
             return StepResult.Wait(run, s_readBack, "publishing that this node is about to be drained");
-        if (CheckReplicasAgain(run, view) is { } refused)
+        if (CheckLastTime(run, view) is { } refused)
             return refused;
         if (ports.Cluster.ReadStandby() != standby)
             return StepResult.Wait(run, s_readBack, $"the standby of {run.Node} has just been changed");
@@ -50,8 +50,9 @@ public sealed partial class NodeRun
             : StepResult.Wait(run, s_readBack, $"putting {run.Node} in standby");
     }
 
-    // Law 16. A replica may have fallen behind since the gate. Null if the standby may be set.
-    private StepResult? CheckReplicasAgain(Run run, ClusterView view)
+    // Laws 4 and 16. Since the gate, a volume may have come into use, or a replica may have fallen behind. Null if the
+    // standby may be set.
+    private StepResult? CheckLastTime(Run run, ClusterView view)
     {
         var began = Now;
         var checks = new Preflight(ports, run.Policy, run.Node, began)

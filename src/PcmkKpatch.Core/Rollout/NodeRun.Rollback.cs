@@ -71,10 +71,10 @@ public sealed partial class NodeRun
     private StepResult? WaitUntilRebootIsSafe(Run run, ClusterView view)
     {
         var issues = RebootSafety.CheckRollback(ports, view, run.Node, run.Policy, run.Drain);
-        // Law 16: a node that was not drained may still run a primary.
+        // Laws 4 and 16: a node that was not drained still has its volumes, and may run a primary.
         var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = view, Patch = run.Patch };
-        if (run.Drain == DrainMode.None && checks.Ask(Stage.Standby).Refusal is { } ofReplica)
-            issues = issues.Append(ofReplica);
+        if (run.Drain == DrainMode.None && checks.Ask(Stage.Standby).Refusal is { } refusal)
+            issues = issues.Append(refusal);
         return issues.OrderBy(MayPass).FirstOrDefault() is { } issue ? WaitOrPark(run, issue) : null;
     }
 
@@ -86,6 +86,7 @@ public sealed partial class NodeRun
     // tool that has failed may answer the next time.
     private static bool MayPass(Issue issue) => issue.Id == Catalogue.ClusterDc.Id
         || issue.Id == Catalogue.DlmUnknown.Id
+        || issue.Id == Catalogue.DrainVolumeUnknown.Id
         || issue.Id == Catalogue.SurvivableUnknown.Id
         || issue.Id == Catalogue.RebootUnknown.Id;
 

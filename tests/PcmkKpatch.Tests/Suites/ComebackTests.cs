@@ -78,6 +78,31 @@ public sealed class ComebackTests
     [Test]
     public void a_node_is_not_drained_while_a_container_holds_its_volume([Values(2, 3)] int nodes)
     {
+        var (story, node) = WithVolume(nodes);
+        node.VolumeHolders = [s_container];
+
+        story.Until(() => node.Disk.Last is not null, "its run ends", TimeSpan.FromHours(3));
+
+        Assert.That((node.Disk.Last!.RefusedBy, node.Disk.Last.DrainSince is null),
+            Is.EqualTo(("drain.volume-held", true)));
+        node.VolumeHolders = [];
+        story.Until(() => Ending.AllPatched(story.World), "all are patched", TimeSpan.FromHours(6));
+    }
+
+    [Test]
+    public void a_container_that_starts_after_the_gate_prevents_the_standby([Values(2, 3)] int nodes)
+    {
+        var (story, node) = WithVolume(nodes);
+        story.AtPhase(node, Phase.Standby, _ => node.VolumeHolders = [s_container]);
+
+        story.Until(() => node.Disk.Last is not null || story.InOurStandby(node), "it acts", TimeSpan.FromHours(3));
+
+        Assert.That((node.Disk.Last?.RefusedBy, story.InOurStandby(node)), Is.EqualTo(("drain.volume-held", false)));
+    }
+
+    // The node is the one that has the volume.
+    private static (Story Story, SimNode Node) WithVolume(int nodes)
+    {
         var story = new Story(new WorldOptions
         {
             Nodes = nodes,
@@ -91,16 +116,8 @@ public sealed class ComebackTests
                 ["app"] = [new("directory", "/srv/app")],
             },
         };
-        var node = story.Until(() => story.World.Nodes.Exists(one => one.Running.ContainsKey("app")), "it runs")
-            .World.Nodes.Single(one => one.Running.ContainsKey("app"));
-        node.VolumeHolders = [s_container];
-
-        story.Until(() => node.Disk.Last is not null, "its run ends", TimeSpan.FromHours(3));
-
-        Assert.That((node.Disk.Last!.RefusedBy, node.Disk.Last.DrainSince is null),
-            Is.EqualTo(("drain.volume-held", true)));
-        node.VolumeHolders = [];
-        story.Until(() => Ending.AllPatched(story.World), "all are patched", TimeSpan.FromHours(6));
+        story.Until(() => story.World.Nodes.Exists(one => one.Running.ContainsKey("app")), "it runs");
+        return (story, story.World.Nodes.Single(one => one.Running.ContainsKey("app")));
     }
 
     private static Story Rebooting(int nodes) => Story.WithNewKernel(
