@@ -8,6 +8,10 @@ namespace PcmkKpatch.Pacemaker;
 /// </summary>
 internal static class NodeAttributes
 {
+    // The exit codes if no node has published a value: tools/attrd_updater.c. Since 2.1.5, it only uses the second.
+    private const int NoSuchAttribute = 105;
+    private const int NoValues = 78;
+
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(10);
 
     /// <summary>Publishes the values that have changed. An empty value deletes its attribute.</summary>
@@ -43,14 +47,14 @@ internal static class NodeAttributes
     /// The value that each node has published under that name, read from attrd. Unlike crm_mon, this is as fast in a
     /// large cluster as in a small one.
     /// </summary>
-    /// <exception cref="ToolFailedException">
-    /// attrd_updater did not answer. If no node has published a value, it exits with an error code but without output,
-    /// and the result is empty.
-    /// </exception>
+    /// <exception cref="ToolFailedException">attrd did not answer.</exception>
     public static IReadOnlyDictionary<string, string> Read(string name, TimeSpan? deadline = null)
     {
         string[] arguments = ["--query", "--all", "--name", name];
-        return Parse(Tool.TryRun("attrd_updater", arguments, deadline ?? s_deadline).Output);
+        var answer = Tool.TryRun("attrd_updater", arguments, deadline ?? s_deadline);
+        return answer.ExitCode is 0 or NoSuchAttribute or NoValues
+            ? Parse(answer.Output)
+            : throw Tool.Failed("attrd_updater", arguments, answer);
     }
 
     /// <summary>Parses lines such as: name="kpatch-state" host="node1" value="idle". Skips other lines.</summary>

@@ -48,7 +48,7 @@ internal sealed partial class PlanTests
         Want(Parameters + "gate_command=/var/lib/may-i\nnotify=/usr/bin/true\norder=n1,n2,n3\n");
         Says("n3", "due");
         _box.Mounts += "mkdir -p $fake/sysctl/random; echo boot1 >$fake/sysctl/random/boot_id";
-        _box.Tool("attrd_updater", "case $* in *--query*) exit 6;; esac");
+        _box.Tool("attrd_updater", "case $* in *--query*) exit 78;; esac");
         _box.Tool("systemctl", "[ $1 = list-units ]");
         _box.Tool("journalctl", "true");
         Shell.WriteProgram(_box.Library("may-i"), "echo hunter2; exit 4");

@@ -30,6 +30,14 @@ internal sealed partial class ToolContractTests
         Assert.That(view.Node("node2")!.Published(AttributeNames.State), Is.EqualTo(progress));
     });
 
+    [TestCase(102)]
+    [TestCase(1)]
+    public void a_query_that_fails_does_not_mean_that_no_node_has_halted(int exitCode) => WithTools(() =>
+    {
+        Install("attrd_updater", new(exitCode, "", "attrd_updater: Could not connect to attrd\n"));
+        Assert.That(new CibHalts().ReadPublished, Throws.TypeOf<ToolFailedException>());
+    });
+
     private static IEnumerable<TestCaseData> Updates =>
     [
         Row("done", new(0), true),

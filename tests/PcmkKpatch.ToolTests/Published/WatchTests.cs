@@ -14,7 +14,7 @@ internal sealed partial class WatchTests : IDisposable
     private readonly TempFolder _folder = new();
 
     // No node has published anything.
-    public WatchTests() => _box.Tool("attrd_updater", "exit 6");
+    public WatchTests() => _box.Tool("attrd_updater", "exit 78");
 
     public void Dispose()
     {
