@@ -5,11 +5,14 @@ internal sealed class CibHalts : IHalts
 {
     public const string ResumedId = "pcmk-kpatch-resumed";
 
-    public void Publish(string run) => NodeAttributes.PublishPrivately(AttributeNames.Halt, run);
+    public void Publish(Halt? halt) =>
+        NodeAttributes.PublishPrivately(AttributeNames.Halt, halt is null ? "" : $"{halt.Run} {halt.Node}");
 
-    // Any member of the group haclient can write an attribute, and the text goes into XML.
-    public IReadOnlyDictionary<string, string> ReadPublished() => NodeAttributes.Read(AttributeNames.Halt)
-        .Where(halt => halt.Value.All(char.IsAsciiLetterOrDigit)).ToDictionary();
+    // Any member of the group haclient can write an attribute, and the id goes into XML.
+    public IReadOnlyDictionary<string, Halt> ReadPublished() => NodeAttributes.Read(AttributeNames.Halt)
+        .Select(text => (text.Key, Words: text.Value.Split(' ', 2, StringSplitOptions.RemoveEmptyEntries)))
+        .Where(text => text.Words is [var run, _] && run.All(char.IsAsciiLetterOrDigit))
+        .ToDictionary(text => text.Key, text => new Halt(text.Words[1], text.Words[0]));
 
     public IReadOnlyList<string> ReadResumed() => CibAdmin.QueryOwn(ResumedId)?.Split(' ') ?? [];
 

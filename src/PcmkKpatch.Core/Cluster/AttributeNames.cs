@@ -17,7 +17,7 @@ public static class AttributeNames
     /// <summary>The finding that the node lacks a patch, if it does. Private, too.</summary>
     public const string Lacks = "kpatch-lacks";
 
-    /// <summary>The id of the node's last run, if that has halted the rollout. Private, too.</summary>
+    /// <summary>The last run that the node knows to have halted the rollout, and its node. Private, too.</summary>
     public const string Halt = "kpatch-halt";
 
     /// <summary>In a trial under load: the question of the waiting node, or the answer to it. Private, too.</summary>

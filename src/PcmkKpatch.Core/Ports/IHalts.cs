@@ -1,16 +1,19 @@
 namespace PcmkKpatch.Core.Ports;
 
+/// <summary>The run that has halted the rollout.</summary>
+public sealed record Halt(string Node, string Run);
+
 /// <summary>
-/// The token says that the rollout is halted, but an old configuration replaces the token. So the node whose run has
-/// halted it also says so outside of the configuration, and "resume" names that run.
+/// The token says that the rollout is halted, but an old configuration replaces the token. So each node that knows of a
+/// halt also says so outside of the configuration, and "resume" names its run.
 /// </summary>
 public interface IHalts
 {
-    /// <summary>Publishes the id of this node's last run. Empty if that has not halted the rollout.</summary>
-    void Publish(string run);
+    /// <summary>Publishes the last halt that this node knows. Null if it knows none.</summary>
+    void Publish(Halt? halt);
 
-    /// <summary>These ids, by node.</summary>
-    IReadOnlyDictionary<string, string> ReadPublished();
+    /// <summary>These halts, by the node that has published them.</summary>
+    IReadOnlyDictionary<string, Halt> ReadPublished();
 
     /// <summary>The ids of the runs after which you have resumed the rollout, the newest first.</summary>
     IReadOnlyList<string> ReadResumed();

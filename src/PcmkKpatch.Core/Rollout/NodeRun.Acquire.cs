@@ -23,6 +23,7 @@ public sealed partial class NodeRun
                 : StepResult.Done("the agent is stopped on this node");
 
         run = run with { Policy = policy };
+        new Halts(ports.Halts).Remember(token);
         return ParkAfterTrial(run, token) ?? AcquireForWork(run, token);
     }
 
@@ -181,7 +182,7 @@ public sealed partial class NodeRun
 
     private StepResult TakeToken(Run run, Token? token, ClusterView view, IReadOnlyList<DueTask> due)
     {
-        if (token is not null && new Halts(ports.Halts).FindLost(Now.Wall) is { } halted)
+        if (token is not null && new Halts(ports.Halts).FindLost(run.Node, Now.Wall) is { } halted)
         {
             _ = ports.Tokens.Swap(token, halted);
             return StepResult.Wait(run, s_readBack, $"{halted.Node}: {halted.Reason}");

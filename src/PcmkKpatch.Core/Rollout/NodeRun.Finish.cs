@@ -191,7 +191,7 @@ public sealed partial class NodeRun
     {
         var hasHalted = token is { State: TokenState.Halted } && !run.Verdict.IsSuccess();
         if (hasHalted || ports.Journal.ReadLast() is { HasHalted: true })
-            _ = Failures.Catch(() => ports.Halts.Publish(hasHalted ? run.Id : ""));
+            _ = Failures.Catch(() => ports.Halts.Publish(hasHalted ? new Halt(run.Node, run.Id) : null));
         return run with { HasHalted = hasHalted };
     }
 

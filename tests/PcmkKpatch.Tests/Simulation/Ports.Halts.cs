@@ -3,13 +3,13 @@ namespace PcmkKpatch.Tests.Simulation;
 /// <summary>The ports for halts, and for the setup of a node.</summary>
 internal sealed partial class SimPorts : IHalts, ISetup
 {
-    void IHalts.Publish(string run) => Call("Halts.Publish", () => node.PublishedHalt = node.Partition is null
+    void IHalts.Publish(Halt? halt) => Call("Halts.Publish", () => node.PublishedHalt = node.Partition is null
         ? throw new ToolFailedException("attrd_updater", 102, "no cluster on this node")
-        : run);
+        : halt);
 
-    IReadOnlyDictionary<string, string> IHalts.ReadPublished() => Call("Halts.ReadPublished", () =>
-        (node.Partition?.Members ?? []).Where(member => !member.IsOldVersion)
-            .ToDictionary(member => member.Name, member => member.PublishedHalt));
+    IReadOnlyDictionary<string, Halt> IHalts.ReadPublished() => Call("Halts.ReadPublished", () =>
+        (node.Partition?.Members ?? []).Where(member => member is { IsOldVersion: false, PublishedHalt: { } })
+            .ToDictionary(member => member.Name, member => member.PublishedHalt!));
 
     IReadOnlyList<string> IHalts.ReadResumed() =>
         Call("Halts.ReadResumed", () => world.Cluster.CibOf(node).Configuration.Resumed);

@@ -344,7 +344,8 @@ internal sealed class SimMembership(World world, SimCluster cluster)
         node.PatchesBeforeRestart = node.PatchAttribute;
         node.StateAttribute = node.PatchAttribute = node.RehearsedAttribute = null;
         node.HasLostAttributes = false;
-        node.TrialMessage = node.PublishedHalt = node.Packages.List = "";
+        node.TrialMessage = node.Packages.List = "";
+        node.PublishedHalt = null;
         partition.Members.Remove(node);
         partition.Gone = partition.Members.Count == 0;
     }

@@ -193,7 +193,7 @@ internal sealed partial class SimNode
     /// <summary>The private attribute with its question or answer in a trial under load.</summary>
     public string TrialMessage { get; set; } = "";
 
-    public string PublishedHalt { get; set; } = "";
+    public Halt? PublishedHalt { get; set; }
 
     public List<Issue> SetupIssues { get; } = [];
 

@@ -215,6 +215,8 @@ public sealed class ClusterFaultTests
         // A CIB is restored from a file that was saved during the run.
         story.World.Cluster.WriteToken(story.A.Partition!, old.Text);
         story.A.Disk.Installed = SimDisk.Patch(2);
+        if (whileTheNextRunWaits)
+            story.Until(() => story.Token.State == TokenState.Halted, "the halt is back").World.Admin.Resume();
 
         story.UntilAllPatched("the second patch is in force");
     }

@@ -27,6 +27,43 @@ public sealed class HaltTests
     }
 
     [Test]
+    public void the_others_know_the_halt_if_its_node_is_rebooted_in_your_standby([Values(2, 3)] int nodes)
+    {
+        var (story, old) = Halt(nodes);
+        story.World.Admin.StandbyOn(story.A);
+        story.World.Run(s_long);
+        story.A.Reboot();
+        story.World.Run(s_long);
+
+        story.World.Admin.EditToken(old.Token);
+        story.World.Run(s_long);
+
+        Assert.That((story.Token.State, story.Token.Node), Is.EqualTo((TokenState.Halted, story.A.Name)));
+        Assert.That(story.World.Nodes.Sum(node => node.Disk.History.Count), Is.EqualTo(1), "no other run has begun");
+    }
+
+    [Test]
+    public void an_old_configuration_does_not_end_the_halt_of_a_release()
+    {
+        var story = new Story(new WorldOptions { Nodes = 3, Policy = Parameters.Defaults with { Order = "nodea" } });
+        story.A.StaysDown = true;
+        story.AtPhase(story.A, Phase.Drain, _ => story.A.PowerOff("its power supply fails"));
+        story.Until(() => !story.A.PoweredOn, "the node is down", s_long).World.Run(s_long);
+        story.World.Admin.Release();
+        story.World.Run(s_long);
+        story.A.StaysDown = false;
+        story.A.Boot();
+        story.World.Run(s_long);
+        story.World.Admin.ClearQuarantinesOfOthers();
+
+        story.World.Admin.Push(new CibConfiguration());
+        story.World.Run(s_long);
+
+        Assert.That((story.Token.State, story.Token.Node), Is.EqualTo((TokenState.Halted, story.A.Name)));
+        Assert.That(story.World.Nodes.Sum(node => node.Disk.History.Count), Is.EqualTo(1), "no other run has begun");
+    }
+
+    [Test]
     public void resume_also_names_a_halt_that_no_node_has_written_again()
     {
         var (story, old) = Halt(nodes: 2);

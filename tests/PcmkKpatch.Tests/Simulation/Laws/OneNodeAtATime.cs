@@ -51,15 +51,17 @@ internal sealed class OneNodeAtATime(World world) : Law(world)
         // An older node would ignore a parameter.
         var stopsOlder = from.State == TokenState.Free && to.State == TokenState.Halted
             && node.Disk.Journal?.Phase == Phase.Acquire && World.Nodes.Exists(other => other.IsOldVersion);
-        // An old configuration has replaced the halt of a node's last run.
-        halts |= from.State == TokenState.Free && to.State == TokenState.Halted
-            && node.Disk.Journal?.Phase == Phase.Acquire && World[to.Node].PublishedHalt == to.Run
-            && !partition.Cib.Configuration.Resumed.Contains(to.Run);
+        halts |= from.State == TokenState.Free && node.Disk.Journal?.Phase == Phase.Acquire && IsLost(to, partition);
         if (!takes && !leaves && !parksAgain && !halts && !reboots && !renews && !chooses && !stopsOlder)
             Violated($"{node} in run {run} changes the token from '{from}' to '{to}'");
         if (leaves && to.State != TokenState.Parked)
             _changing.Remove(node);
     }
+
+    // An old configuration has replaced this halt, and a node knows it.
+    private static bool IsLost(Token token, Partition partition) => token.State == TokenState.Halted
+        && partition.Members.Exists(member => member.PublishedHalt == new Halt(token.Node, token.Run))
+        && !partition.Cib.Configuration.Resumed.Contains(token.Run);
 
     // The program cannot know this before it reads the token again, and another node may be faster.
     public override void TokenOverwritten(Token token)
