@@ -150,7 +150,7 @@ public sealed partial class NodeRun
         return run with
         {
             DrainSince = Now.Uptime,
-            MoveTimes = grows ? Fact.Try(() => ports.Forecast.MoveTimes(run.Node)).OrNull() : null,
+            MoveTimes = grows ? ports.Forecast.MoveTimes(run.Node) : null,
             IsStandbyPending = !RowOf(Phase.Standby).IsSkipped(run),
             NodeBaseline = [.. view.Nodes.Where(node => !node.IsLost).Select(node => node.Name)],
             AttributeBaseline = NeededNode.FindAttributes(view),
