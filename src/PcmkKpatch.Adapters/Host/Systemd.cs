@@ -18,7 +18,6 @@ internal static class SystemdUnits
             throw new ToolFailedException("systemctl show", 0, $"{unit} has LoadState={state}");
         return new UnitView(
             Installed: state == "loaded",
-            Masked: state == "masked",
             Enabled: IsEnabled(values),
             DropIns: values.GetValueOrDefault("DropInPaths", "").Split(' ', StringSplitOptions.RemoveEmptyEntries),
             Stale: values.GetValueOrDefault("NeedDaemonReload") == "yes");

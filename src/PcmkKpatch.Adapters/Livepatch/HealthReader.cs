@@ -73,14 +73,12 @@ internal sealed class HealthReader : IHealth
     // The counters came with Linux 6.2.
     private static long? ReadCount(string file) => File.Exists(file) ? (long)SysFile.Number(file) : null;
 
-    // Without our own units: a worker that is killed is started again.
     private static IReadOnlyList<string> ReadFailedUnits()
     {
         string[] arguments = ["list-units", "--state=failed", "--plain", "--no-legend", "--no-pager"];
-        var units = Tool.Run("systemctl", arguments, s_toolDeadline)
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Select(line => line.Split(' ')[0]);
-        return [.. units.Where(unit => !unit.StartsWith("pcmk-kpatch", StringComparison.Ordinal))];
+        var lines = Tool.Run("systemctl", arguments, s_toolDeadline)
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return [.. lines.Select(line => line.Split(' ')[0])];
     }
 
     // stats.schedmiss.N.timestamp and .delay (milliseconds), N from 0 to 9: corosync's own list of the times when it

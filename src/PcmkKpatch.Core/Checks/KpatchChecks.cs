@@ -4,11 +4,10 @@ namespace PcmkKpatch.Core.Checks;
 
 /// <summary>A systemd unit.</summary>
 /// <param name="Installed">It exists, and is not masked.</param>
-/// <param name="Masked">An administrator masked it, so it cannot start.</param>
 /// <param name="Enabled">systemd starts it at boot.</param>
 /// <param name="DropIns">The drop-in files that systemd has read.</param>
 /// <param name="Stale">Its files changed after systemd read them.</param>
-public sealed record UnitView(bool Installed, bool Masked, bool Enabled, IReadOnlyList<string> DropIns, bool Stale);
+public sealed record UnitView(bool Installed, bool Enabled, IReadOnlyList<string> DropIns, bool Stale);
 
 /// <summary>The file triggers of our RPM, which keep a package from loading its live patch.</summary>
 public enum Triggers

@@ -6,7 +6,6 @@ public sealed class KpatchChecksTests
 {
     private static readonly UnitView s_unit = new(
         Installed: true,
-        Masked: false,
         Enabled: true,
         ["/usr/lib/systemd/system/kpatch.service.d/pcmk-kpatch.conf"],
         Stale: false);
@@ -51,7 +50,7 @@ public sealed class KpatchChecksTests
     [Test]
     public void a_masked_or_disabled_service_is_accepted()
     {
-        Check(With(s_unit with { Installed = false, Masked = true })).Expect();
+        Check(With(s_unit with { Installed = false })).Expect();
         Check(With(s_unit with { Enabled = false })).Expect();
     }
 

@@ -1,4 +1,5 @@
 using PcmkKpatch.Databases;
+using PcmkKpatch.Tests;
 using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Pacemaker;
@@ -60,18 +61,8 @@ internal sealed class DatabaseToolsTests
     }, "/usr/sbin");
 
     private static DatabaseTools Tools(params (string Name, string Value)[] parameters) =>
-        new("db", name => parameters.FirstOrDefault(one => one.Name == name).Value, [Node("elm"), Node("fir")]);
-
-    private static NodeView Node(string name) => new()
-    {
-        Name = name,
-        IsMember = true,
-        Online = true,
-        Standby = false,
-        Maintenance = false,
-        Pending = false,
-        Unclean = false,
-    };
+        new("db", name => parameters.FirstOrDefault(one => one.Name == name).Value,
+            [Views.Node("elm"), Views.Node("fir")]);
 
     private static string NamesOf(IEnumerable<NodeView> nodes) => string.Join(' ', nodes.Select(node => node.Name));
 }

@@ -29,7 +29,7 @@ internal sealed partial class ToolContractTests
     {
         Install("systemctl", new Reply(0, $"LoadState=loaded\nUnitFileState={state}\n"));
         var unit = SystemdUnits.Read("a.service");
-        Assert.That((unit.Installed, unit.Masked, unit.Enabled), Is.EqualTo((true, false, isEnabled)));
+        Assert.That((unit.Installed, unit.Enabled), Is.EqualTo((true, isEnabled)));
 
         // "is-enabled" exits with 0 or 1.
         Install("systemctl", new Reply(0, $"{state}\n"));
@@ -78,7 +78,7 @@ internal sealed partial class ToolContractTests
         }
 
         var unit = SystemdUnits.Read("a.service");
-        Assert.That((unit.Installed, unit.Masked, unit.Enabled), Is.EqualTo((false, state == "masked", false)));
+        Assert.That((unit.Installed, unit.Enabled), Is.EqualTo((false, false)));
     });
 
     private static IEnumerable<TestCaseData> MissingServices =>
@@ -180,7 +180,6 @@ internal sealed partial class ToolContractTests
     [
         Row("none", new(0), ""),
         Row("two", new(0, "a.service loaded failed failed A\nb.mount   error  failed failed B\n"), "a.service b.mount"),
-        Row("our own", new(0, "pcmk-kpatch-run.service loaded failed failed Live patch run\n"), ""),
         Row("no bus", s_noBus, null),
         Row("systemd hangs", new(1, "", "Failed to list units: Connection timed out\n"), null),
     ];
