@@ -123,7 +123,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="0"/>
     </parameter>
     <parameter name="drain_timeout" unique="0" required="0">
-      <longdesc lang="en">How long it may take until no resource is active on the node, not counting live migrations. If it takes longer, the node returns to service without the patch and tries again after retry_delay. After three such runs in a row, the rollout halts. If you do not set it, it is the sum of the timeouts of the cluster&apos;s operations for that, but at least the default. Write a time such as 90s, 10min or 1h30min.</longdesc>
+      <longdesc lang="en">How long it may take until no resource is active on the node, not counting live migrations. If it takes longer, the node returns to service without the patch and tries again after retry_delay. The third such drain without a load halts the rollout. If you do not set it, it is the sum of the timeouts of the cluster&apos;s operations for that, but at least the default. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">time limit for draining a node</shortdesc>
       <content type="string" default="10min"/>
     </parameter>

@@ -63,8 +63,8 @@ public static class Parameters
     private static readonly Parameter s_drainTimeout = new(
         "drain_timeout", "10min", "time limit for draining a node",
         "How long it may take until no resource is active on the node, not counting live migrations. If it takes "
-        + "longer, the node returns to service without the patch and tries again after retry_delay. After three such "
-        + "runs in a row, the rollout halts." + Grows + Times);
+        + "longer, the node returns to service without the patch and tries again after retry_delay. The third such "
+        + "drain without a load halts the rollout." + Grows + Times);
 
     private static readonly Parameter s_transitionTimeout = new(
         "transition_timeout", "60s", "time limit for the kernel's patch transition",
