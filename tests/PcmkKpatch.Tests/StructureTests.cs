@@ -78,12 +78,9 @@ public sealed class StructureTests
         string[] inAnyText =
         [
             "fence_quiet", "max_failures", "max_skew", "quarantine_scope", "write_probe", "drain=health",
-            "rollback=unload", "persist=yes", "order=fewest", "kernel.kprobes", "hold --list", "report --last",
-            "failed_loads", "kpatch_attention", "ask_also_on", "looked_at", "order_is_set", "failed_stops",
-            "home_seconds", "signer_key",
+            "rollback=unload", "persist=yes", "order=fewest", "kernel.kprobes",
         ];
-        string[] asWholeText = ["proved", "--last", "fewest", "attention", "attention_info", "death", "said", "signer"];
-        bool IsFormer(string text) => asWholeText.Contains(text) || inAnyText.Any(text.Contains);
+        bool IsFormer(string text) => text == "fewest" || inAnyText.Any(text.Contains);
         var knowing = s_code
             .Where(tree => tree.FilePath.StartsWith("src/") && !tree.FilePath.Contains($"/{Compatibility}/"))
             .SelectMany(tree => tree.GetRoot().DescendantTokens())

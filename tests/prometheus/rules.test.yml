@@ -289,34 +289,3 @@ tests:
             exp_annotations:
               summary: a has not updated its metrics of pcmk-kpatch for 20m 0s.
               description: "Run there: systemctl status pcmk-kpatch-metrics.timer pcmk-kpatch-metrics.service"
-
-  - name: the alerts of the first release fire with its labels
-    interval: 1m
-    input_series:
-      - series: 'pcmk_kpatch_drained{job="node", instance="a"}'
-        values: '1x200'
-      - series: 'pcmk_kpatch_action_required_info{job="node", instance="a", reason="db is down"}'
-        values: '1x200'
-      - series: 'pcmk_kpatch_action_required_info{job="other", instance="b", reason="halted"}'
-        values: '1x200'
-      - series: 'pcmk_kpatch_token_info{job="other", instance="b", state="halted", node="n1", run="r1", reason="Stalled"}'
-        values: '1x200'
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: PcmkKpatchNeedsAttention
-      - eval_time: 15m
-        alertname: PcmkKpatchNeedsAttention
-        exp_alerts:
-          - exp_labels: {job: node, instance: a, reason: db is down, severity: warning, deprecated: "true"}
-            exp_annotations:
-              summary: The rollout needs you, as seen from a.
-              description: "db is down. See what to do: run pcmk-kpatch status there."
-      - eval_time: 1h
-        alertname: PcmkKpatchNodeNotHome
-      - eval_time: 3h
-        alertname: PcmkKpatchNodeNotHome
-        exp_alerts:
-          - exp_labels: {job: node, instance: a, severity: warning, deprecated: "true"}
-            exp_annotations:
-              summary: A run has kept a in standby for two hours.
-              description: "See why: run pcmk-kpatch status there."

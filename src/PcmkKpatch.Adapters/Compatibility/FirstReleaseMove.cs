@@ -31,10 +31,8 @@ internal sealed class FirstReleaseMove
         ? FirstReleaseToken.Parse(ValueOf(token))
         : null;
 
-    public bool HasGuard => Guard is not null;
-
     /// <summary>Something is left to move or to delete.</summary>
-    public bool HasAny => HasGuard || OldValues.Count > 0 || Pairs.Any(IsCopy);
+    public bool HasAny => Guard is not null || OldValues.Count > 0 || Pairs.Any(IsCopy);
 
     /// <summary>The set of the first release, as XML. Null if it has nothing to move.</summary>
     public string? Original => OldValues.Count > 0 ? FindSet(FirstReleaseSet.Id)!.OuterXml : null;

@@ -32,40 +32,15 @@ internal sealed class FirstReleaseUpgrade(NodePorts ports, Action<string> warn)
             _ = Try(UpdateCluster);
     }
 
-    /// <summary>Copies the quarantines of older nodes. Then it moves the properties, or places the guard.</summary>
-    public void UpdateCluster()
+    private void UpdateCluster()
     {
         CibWriter.RequireMembership();
-        UpdateQuarantines(ReadCluster());
         var properties = FirstReleaseMove.Read();
-        if (!properties.HasAny)
-            return;
-        var step = FirstReleaseNodes.ChooseStep(properties.Token, properties.HasGuard, ReadCluster());
-        if (step == PropertyStep.Guard)
-            FirstReleaseSet.PlaceGuard();
-        if (step != PropertyStep.Move)
+        if (!properties.HasAny || !FirstReleaseNodes.MayMove(properties.Token, ports.Cluster.Read(asksDc: false)))
             return;
         if (properties.Original is { } original)
             FirstReleaseFiles.Keep("properties.xml", Encoding.UTF8.GetBytes(original));
         _ = properties.Move();
-    }
-
-    /// <summary>Law 7 for the quarantines that the first release has published in its attribute.</summary>
-    public void UpdateQuarantines(ClusterView view)
-    {
-        var copies = FirstReleaseNodes.FindQuarantines(view, DateTimeOffset.UtcNow).ToList();
-        // One that you have cleared is still there, and is not created again.
-        var properties = copies.Count > 0 ? FirstReleaseMove.Read() : null;
-        foreach (var copy in copies.Where(copy => !properties!.Has(CibQuarantines.IdOf(copy))))
-            CibQuarantines.Create(copy);
-        if (view.Local?.Attributes.ContainsKey(FirstReleaseNodes.QuarantineAttribute) != true)
-            return;
-        // This node knows more than the copies: the name of the patch, and the boot.
-        CrashRecords.Update(new CibQuarantines(ports.Host), ports.Host, DateTimeOffset.UtcNow);
-        Tool.Run("attrd_updater", ["--name", FirstReleaseNodes.QuarantineAttribute, "--delete"]);
-        var own = ports.Holds.ReadAll().OfPatches.Where(one => one.Node == view.LocalNode);
-        foreach (var copy in own.Where(FirstReleaseNodes.IsCopy))
-            CibAdmin.Delete(CibQuarantines.IdOf(copy));
     }
 
     private void TakeOverJournal()
@@ -86,9 +61,6 @@ internal sealed class FirstReleaseUpgrade(NodePorts ports, Action<string> warn)
         FirstReleaseFiles.Keep(path, old);
         Files.WriteDurably(path, converted);
     }
-
-    // Not through the ports: those of a command remember their first answer.
-    private ClusterView ReadCluster() => new PacemakerCluster(() => ports.Host.Node).Read(asksDc: false);
 
     private void UpdateFiles()
     {

@@ -327,8 +327,6 @@ internal static class CibAdmin
         // this program. As XPath it could match any token.
         if ((from + to).IndexOfAny(['\'', '"', '<', '&']) >= 0)
             throw new ToolFailedException(Name, null, $"the token was not written by this program: {from}");
-        var isSwapped = Swap(TokenId, from, to, history is null ? [] : [history]);
-        // The first release has its token in another set.
-        return isSwapped && (from is null || to is not null || QueryToken() is null);
+        return Swap(TokenId, from, to, history is null ? [] : [history]);
     }
 }

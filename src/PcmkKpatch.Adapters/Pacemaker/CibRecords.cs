@@ -13,9 +13,9 @@ internal sealed class CibToken : ITokenStore
 
     private static bool Swap(Token? from, Token? to, CibValue? history)
     {
-        bool TrySwap() => from?.FirstReleaseText is not null && to is not null
-            ? FirstReleaseSet.SwapToken(from, to, history)
-            : CibAdmin.SwapToken(from?.Text, to?.Text, history);
+        if (from is { HasOldFormat: true } && Catalogue.UpgradeTokenOld.With() is var old)
+            throw new ToolFailedException("the CIB", null, NodeState.JoinRemedy(old.ToString(), old.Remedy));
+        bool TrySwap() => CibAdmin.SwapToken(from?.Text, to?.Text, history);
         try
         {
             return TrySwap();
@@ -41,7 +41,7 @@ internal static class CibHistory
         var text = NodeHistory.Text(node, runs);
         // The history moves to today's property set together with the token.
         var ours = CibAdmin.QueryOurs();
-        if (ours.Token?.FirstReleaseText is null && !ours.Histories.Contains(text))
+        if (ours.Token is not { HasOldFormat: true } && !ours.Histories.Contains(text))
             CibAdmin.Put(new CibValue(IdOf(node), text));
     }
 

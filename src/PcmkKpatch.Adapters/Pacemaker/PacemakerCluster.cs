@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using PcmkKpatch.Core.Compatibility;
 
 namespace PcmkKpatch.Pacemaker;
 
@@ -99,7 +98,7 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
 
     /// <summary>Combines what the tools said.</summary>
     public static ClusterView View(CrmMon mon, string localNode, bool quorumByMembership, bool isDcIdle) =>
-        FirstReleaseWords.Translate(new ClusterView
+        new ClusterView
         {
             LocalNode = localNode,
             Dc = mon.Dc,
@@ -112,9 +111,7 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
             Nodes = mon.Nodes,
             Resources = mon.Resources,
             Failures = mon.Failures,
-        }).WithoutOldAttributes();
-
-    public IReadOnlyDictionary<string, string> ReadVersions() => NodeAttributes.Read(AttributeNames.Product);
+        }.WithoutOldAttributes();
 
     public Standby ReadStandby() => FirstReleaseStandby.AddTo(CibAdmin.QueryStandby(node()), node());
 

@@ -6,14 +6,14 @@ public static partial class Catalogue
 
     public static readonly IssueKind UpgradeNodesLeft = new(
         "upgrade.nodes-left",
-        "no run starts, because an older pcmk-kpatch still runs on {nodes}. A run in progress finishes",
-        "upgrade pcmk-kpatch there. The rollout then continues by itself, unless it is halted")
+        "no run starts, because pcmk-kpatch 0.1.0 still runs on {nodes}",
+        "upgrade pcmk-kpatch there. See /usr/share/pcmk-kpatch/docs/upgrade.md")
     { EndsForAllNodes = true };
 
     public static readonly IssueKind UpgradeTokenOld = new(
         "upgrade.token-old",
         "no run starts, because the token still has the format of an older pcmk-kpatch",
-        "bring all nodes online, and let the run in progress end. The agent then converts the token. If it does not, "
+        "upgrade pcmk-kpatch on all nodes, and bring them online. The agent then converts the token. If it does not, "
             + "see why: journalctl -u pcmk-kpatch-run")
     { EndsForAllNodes = true };
 

@@ -23,11 +23,6 @@ public static partial class Catalogue
         "the hook is to do the work, but {node} has none",
         "set the parameter hook; see /usr/share/pcmk-kpatch/docs/hooks.md");
 
-    public static readonly IssueKind UpdateOlderNode = new(
-        "update.older-node",
-        "{node} has pcmk-kpatch {version}, which cannot install updates",
-        "first upgrade pcmk-kpatch on {node}");
-
     public static readonly IssueKind UpdatePreparing = new(
         "update.preparing",
         "the nodes get ready for the update",

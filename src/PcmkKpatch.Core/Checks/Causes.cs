@@ -62,7 +62,6 @@ public static class Causes
         ([NodeWithoutAgent, RehearsalNoAgent], Link.SameNode, s_silence[2..]),
         ([PlanUnknown], Link.SameNode, s_silence[3..]),
         ([FleetUnknown], Link.SameNode, [FleetProductUnknown]),
-        ([VersionOlderNode], Link.SameNode, [FleetProductDrift, FleetProductUnknown]),
 
         // Nothing moves, so a fence device seems to have no other node.
         ([ClusterMaintenance, ClusterStopAll], Link.Always, [FencingDeviceFailed, DrainForecastBusy]),

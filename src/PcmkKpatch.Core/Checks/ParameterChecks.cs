@@ -88,7 +88,7 @@ public static class ParameterChecks
         select Catalogue.AgentProgram.With(program.Parameter, problem) with { Severity = severity };
 
     /// <summary>That name is meant for Pacemaker, and not for an agent.</summary>
-    internal static bool IsOfPacemaker(string name) => s_ofAnyAgent.Contains(name) || s_metaAttributes.Contains(name)
+    private static bool IsOfPacemaker(string name) => s_ofAnyAgent.Contains(name) || s_metaAttributes.Contains(name)
         || name.StartsWith("CRM_meta_", StringComparison.Ordinal);
 
     private static IEnumerable<Issue> CheckUnknown(AgentDefinition agent)

@@ -133,12 +133,9 @@ public sealed partial record Preflight
 
     private IEnumerable<Issue> CheckToken() => NeedsToken ? TokenChecks.Check(Token, Policy, Now) : [];
 
-    private IReadOnlyList<Issue> CheckParameterNames()
-    {
-        IEnumerable<Issue> Check(ClusterConfig config) =>
-            config.Agents.SelectMany(ParameterChecks.CheckNames).Concat(VersionChecks.Check(Token, Cluster, config));
-        return OrUnknown(() => Check(Ports.Forecast.Config()), reason => Catalogue.AgentUnknown.With(reason));
-    }
+    private IReadOnlyList<Issue> CheckParameterNames() => OrUnknown(
+        () => Ports.Forecast.Config().Agents.SelectMany(ParameterChecks.CheckNames),
+        reason => Catalogue.AgentUnknown.With(reason));
 
     private static bool IsError(Issue issue) => issue.Severity == Severity.Error;
 

@@ -76,9 +76,6 @@ public sealed record ClusterView
 /// <summary>One node as crm_mon reports it.</summary>
 public sealed record NodeView
 {
-    /// <summary>Both releases before 0.2.0 call themselves this.</summary>
-    public const string OlderVersion = "0.1.0";
-
     public required string Name { get; init; }
 
     /// <summary>True if corosync runs there; false for remote and guest nodes.</summary>
@@ -145,9 +142,6 @@ public sealed record NodeView
 
     /// <summary>A member on which the cluster may start resources.</summary>
     public bool IsInService => this is { IsMember: true, Online: true, Standby: false, Maintenance: false };
-
-    /// <summary>Its agent is started, and belongs to an older pcmk-kpatch.</summary>
-    public bool HasOlderVersion => Published(AttributeNames.Product) == OlderVersion;
 
     /// <summary>The value of a node attribute. Empty if the node does not have it.</summary>
     public string this[string attribute] => Attributes.GetValueOrDefault(attribute, "");

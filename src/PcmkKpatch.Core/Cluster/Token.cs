@@ -54,8 +54,8 @@ public sealed record Token
     /// <summary>The exact text in the CIB. Tokens with the same text are equal.</summary>
     public string Text { get; }
 
-    /// <summary>The text in the CIB instead, if the token still has the format of the first release.</summary>
-    public string? FirstReleaseText { get; init; }
+    /// <summary>The CIB has it in the words of the first release. Only its conversion changes it.</summary>
+    public bool HasOldFormat { get; init; }
 
     /// <summary>The holder's node; empty if the token is free or unreadable.</summary>
     public string Node { get; private init; } = "";

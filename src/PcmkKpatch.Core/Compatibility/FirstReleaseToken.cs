@@ -10,22 +10,8 @@ public static class FirstReleaseToken
     private const string Rehearsal = "rehearsal";
     private const string Released = "released by ";
 
-    /// <summary>The same token in today's words. It remembers the text, because a change must name that.</summary>
-    public static Token Parse(string text) => Token.Parse(Translate(text)) with { FirstReleaseText = text };
-
-    /// <summary>The text with which the first release understands the next token.</summary>
-    /// <param name="before">The token that it replaces.</param>
-    /// <param name="next">The next token.</param>
-    public static string Write(Token before, Token next)
-    {
-        var why = next.IsRehearsal ? Rehearsal : next.Reason;
-        var text = next.State == TokenState.Free
-            ? Token.Free.Text
-            : $"{string.Join(' ', next.Text.Split(' ')[..5])} why={CibText.Escape(why)}";
-        // As in the first release, "resume" forgets the failures.
-        var failures = before.State == TokenState.Halted ? [] : before.FirstReleaseText!.Split(' ').Where(IsFailure);
-        return string.Join(' ', failures.Prepend(text));
-    }
+    /// <summary>The same token in today's words.</summary>
+    public static Token Parse(string text) => Token.Parse(Translate(text)) with { HasOldFormat = true };
 
     private static string Translate(string text)
     {

@@ -264,9 +264,6 @@ public static class Parameters
         return Parse(name => values[name].FirstOrDefault(), out errors);
     }
 
-    public static bool IsDuration(string name) =>
-        All.Any(parameter => parameter.Name == name && Durations.IsPlain(parameter.Default));
-
     public static bool IsPackage(string patch) => patch == Package;
 
     /// <summary>The file that the parameter patch names for that kernel; null for "installed" and "package".</summary>

@@ -7,12 +7,6 @@ public interface ICluster
     /// </param>
     ClusterView Read(bool asksDc = true);
 
-    /// <summary>
-    /// The version of pcmk-kpatch that each node has published last, even if its agent is stopped. This is cheap in a
-    /// cluster of any size.
-    /// </summary>
-    IReadOnlyDictionary<string, string> ReadVersions();
-
     /// <summary>The standby attributes of this node.</summary>
     Standby ReadStandby();
 

@@ -35,8 +35,6 @@ public sealed partial class NodeRun
         new UpdatePreparation(ports, clock).Step(policy);
         var kernel = ports.Kernel.Read();
         var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, ports) : [new DueTask()];
-        if (HaltForOlderNode(run, token, isAnyDue: due.Count > 0) is { } halted)
-            return halted;
         // A rehearsal, and a run that you start by hand, do not need an allowed rollout.
         var isPrivate = token is null && (run.Rehearsal is not null || ports.Host.IsDebugStart);
         var checks = PreflightOf(run with { NewKernel = null }, kernel) with
@@ -70,21 +68,6 @@ public sealed partial class NodeRun
         new UpdatePreparation(ports, clock).CleanUp();
         return StepResult.Done("no patch is due on this node");
     }
-
-    // An older node would ignore a parameter, and only the token can stop it. This worker stays even if nothing is due
-    // here, so that it halts the rollout again if you resume it on the older node.
-    private StepResult? HaltForOlderNode(Run run, Token? token, bool isAnyDue)
-    {
-        var isFree = token is { State: TokenState.Free };
-        if ((isAnyDue && !isFree) || FindIgnoredParameter(token) is not { } issue)
-            return null;
-        if (isFree)
-            _ = ports.Tokens.Swap(token, Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, issue.ToString()));
-        return WaitFor(run, issue) with { After = s_windowPoll };
-    }
-
-    private Issue? FindIgnoredParameter(Token? token) =>
-        VersionChecks.FindIgnoredParameter(token, ports.Cluster, ports.Forecast.Config);
 
     // A reboot and a patch may be due. If the patch only waits for its window, report what prevents the reboot. But do
     // not ask you yet whether to reboot: after the load, the node checks again whether that can wait.

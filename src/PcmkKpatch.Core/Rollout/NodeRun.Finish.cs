@@ -213,12 +213,7 @@ public sealed partial class NodeRun
             return Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, reason, UseOfToken(run));
         }
 
-        if (run.HasPrivateToken)
-            return null;
-        // If this is unknown, the token must be released all the same. A waiting worker asks it, too.
-        return Fact.Try(() => FindIgnoredParameter(token)).OrNull() is { } issue
-            ? Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, issue.ToString())
-            : Token.FreeFor(Turns.ChooseNextNode(run));
+        return run.HasPrivateToken ? null : Token.FreeFor(Turns.ChooseNextNode(run));
     }
 
     // The token is released, but the side of a partition that loses would undo this when the sides meet. So the run

@@ -52,9 +52,8 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
             .Select(other => other.Name),
     ];
 
-    /// <summary>False if no worker will ever answer there: the agent is stopped, or too old.</summary>
-    public static bool CanAnswer(ClusterView view, string node) =>
-        view.FindNodesWithAgent().Contains(node) && view.Node(node)?.HasOlderVersion != true;
+    /// <summary>False if no worker will ever answer there, because the agent is stopped.</summary>
+    public static bool CanAnswer(ClusterView view, string node) => view.FindNodesWithAgent().Contains(node);
 
     // If its run has failed after the trial, it may not have published the patch.
     private bool MayWait(NodeView node, TrialSubject subject) =>

@@ -77,13 +77,11 @@ public static class OperatorRules
     /// <param name="token">The token.</param>
     /// <param name="lacksAgent">Asks whether it is certain that the agent is not configured.</param>
     /// <param name="readRehearsal">Reads the requested rehearsal.</param>
-    /// <param name="findIgnored">Finds a parameter that an older node would ignore.</param>
-    public static ResumePlan Resume(
-        Token? token, Func<bool> lacksAgent, Func<RehearsalRequest?> readRehearsal, Func<Issue?> findIgnored) =>
+    public static ResumePlan Resume(Token? token, Func<bool> lacksAgent, Func<RehearsalRequest?> readRehearsal) =>
         token?.State switch
         {
-            null or TokenState.Halted when findIgnored() is { } issue =>
-                new(NodeState.JoinRemedy($"nothing was changed, because {issue}", issue.Remedy)),
+            _ when token is { HasOldFormat: true } && Catalogue.UpgradeTokenOld.With() is var old =>
+                new(NodeState.JoinRemedy($"nothing was changed, and {old}", old.Remedy)),
             null when lacksAgent() => new("nothing was allowed, because the agent is not configured. Type: "
                 + $"{Catalogue.AgentNone.Command}. Then: pcmk-kpatch check"),
             null => new(Refusal: null, Next: Token.Free),

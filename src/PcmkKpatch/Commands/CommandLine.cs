@@ -38,7 +38,7 @@ internal static class CommandLine
     public static ParseResult Parse(RootCommand root, string[] args)
     {
         string[] words = args is ["help", .. var about] ? [.. about, "--help"] : args;
-        return root.Parse(Core.Compatibility.FormerCommands.Translate(words), s_parser);
+        return root.Parse(words, s_parser);
     }
 
     /// <summary>The whole command line. The help, the completion and the tests of the documents read it.</summary>

@@ -32,16 +32,13 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
     /// <param name="file">The file that is replaced; null for standard output.</param>
     public int Execute(string? file)
     {
-        var text = TextOf(Read());
+        var text = MetricsText.Of(Read());
         if (file is null)
             Console.Out.Write(text);
         else
             Files.WriteForAll(file, text);
         return Exit.NothingToDo;
     }
-
-    /// <summary>The metrics as they are printed: with those of earlier releases.</summary>
-    public static string TextOf(MetricsView view) => Core.Compatibility.FormerMetrics.AddTo(MetricsText.Of(view));
 
     private MetricsView Read()
     {

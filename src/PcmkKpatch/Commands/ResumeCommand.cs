@@ -1,11 +1,11 @@
 namespace PcmkKpatch.Commands;
 
 /// <summary>pcmk-kpatch resume: allows a rollout to begin, or to continue after it was halted.</summary>
-internal sealed class ResumeCommand(ICluster cluster, ITokenStore tokens, IHost host)
+internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
 {
     public static Subcommand Define(Services services) => new(
         CommandGroup.Act, "resume", "allow the rollout to begin, or to continue after a halt", [],
-        _ => new ResumeCommand(services.Cluster, services.Tokens, services.Host).Execute())
+        _ => new ResumeCommand(services.Tokens, services.Host).Execute())
     {
         Description = "Allows the first rollout, or lets a halted one continue on all nodes. Run it on any node after "
             + "you have fixed the cause.",
@@ -17,8 +17,7 @@ internal sealed class ResumeCommand(ICluster cluster, ITokenStore tokens, IHost 
         var token = tokens.Read();
         if (OperatorAction.WhyNotHere() is { } why)
             return Terminal.Refuse(why);
-        Issue? FindIgnored() => VersionChecks.FindIgnoredParameter(token, cluster, ClusterQuery.ReadConfig);
-        var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest, FindIgnored);
+        var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest);
         if (plan.Refusal is { } refusal)
             return Terminal.Refuse(refusal);
         new Halts(new CibHalts()).Resume(token);
@@ -60,8 +59,6 @@ internal sealed class ResumeCommand(ICluster cluster, ITokenStore tokens, IHost 
                 Terminal.Print($"To remove the hold: {HoldCommand.HowToClear(hold.Node)}");
             }
 
-            if (ours.Token?.FirstReleaseText is not null)
-                Terminal.Print("No run starts before pcmk-kpatch is upgraded on all nodes. See: pcmk-kpatch status");
             if (ours.Quarantines.Count > 0)
                 Terminal.Print("No node loads a patch that crashed a node. To see them: pcmk-kpatch quarantine");
         }

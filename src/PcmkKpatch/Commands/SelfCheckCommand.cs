@@ -54,7 +54,6 @@ internal static class SelfCheckCommand
         if (view is { HasLostAttributes: true, IsDcIdle: true })
             PacemakerCluster.RestoreAttributes();
         ReportLastingProblem(ports, policy);
-        new FirstReleaseUpgrade(ports, Terminal.Warn).UpdateQuarantines(view);
         return Exit.NothingToDo;
     }
 

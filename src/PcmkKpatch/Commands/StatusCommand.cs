@@ -83,7 +83,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             WorkerStuck = here.Stuck?.Why,
             JournalDamaged = here.Journal.Damaged,
             Quarantined = [.. cluster.Quarantines.Select(one => one.Patch).Distinct()],
-            Warnings = [.. stored, .. Warnings(query.Wanted, kernel.Release, view)],
+            Warnings = [.. stored, .. Warnings(query.Wanted, kernel.Release)],
             Summary = advice.Summary,
             WhatToDo = advice.WhatToDo,
             IsUnknown = advice.IsUnknown,
@@ -97,10 +97,8 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
         };
     }
 
-    private static IEnumerable<string> Warnings(Policy? wanted, string release, ClusterView view)
+    private static IEnumerable<string> Warnings(Policy? wanted, string release)
     {
-        if (VersionChecks.DescribeOlder(view) is { } older)
-            yield return NodeState.JoinRemedy(older.ToString(), older.Remedy);
         if (wanted is { } policy && Parameters.IsPackage(policy.Patch) && Packages.Problem(release) is { } problem)
             yield return $"the newest patch package is not known: {problem}";
     }

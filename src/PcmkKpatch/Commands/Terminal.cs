@@ -42,7 +42,7 @@ internal static class Terminal
     }
 
     public static void PrintJson<T>(T report, JsonTypeInfo<T> type) =>
-        Console.Out.WriteLine(CommandJson.Complete(typeof(T), JsonSerializer.Serialize(report, type)));
+        Console.Out.WriteLine(JsonSerializer.Serialize(report, type));
 }
 
 /// <summary>The reports as JSON.</summary>
@@ -56,23 +56,7 @@ internal static class Terminal
 [JsonSerializable(typeof(InspectReport))]
 [JsonSerializable(typeof(RehearsalReport))]
 [JsonSerializable(typeof(RolloutReport))]
-internal sealed partial class CommandJson : JsonSerializerContext
-{
-    /// <summary>The command that prints each report.</summary>
-    public static IReadOnlyDictionary<Type, string> Commands { get; } = new Dictionary<Type, string>
-    {
-        [typeof(StatusReport)] = "status",
-        [typeof(PlanReport)] = "plan",
-        [typeof(CheckReport)] = "check",
-        [typeof(InspectReport)] = "inspect",
-        [typeof(RehearsalReport)] = "rehearse",
-        [typeof(RolloutReport)] = "report",
-    };
-
-    /// <summary>The JSON of a report as it is printed: with the members of earlier releases.</summary>
-    public static string Complete(Type report, string json) =>
-        Core.Compatibility.FormerJson.AddTo(Commands[report], json);
-}
+internal sealed partial class CommandJson : JsonSerializerContext;
 
 /// <summary>The values of the parameter "drain".</summary>
 internal sealed class LowerCaseDrainMode() : JsonStringEnumConverter<DrainMode>(JsonNamingPolicy.SnakeCaseLower);

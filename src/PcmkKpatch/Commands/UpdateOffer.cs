@@ -36,12 +36,7 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     public IReadOnlyList<Issue> FindObstacles()
     {
         var withAgent = view.FindNodesWithAgent();
-        List<Issue> issues =
-        [
-            .. Refusals.Where(issue => !IsPassing(issue)),
-            .. view.Nodes.Where(node => node is { IsMember: true, HasOlderVersion: true })
-                .Select(node => Catalogue.UpdateOlderNode.With(node.Name, NodeView.OlderVersion)),
-        ];
+        List<Issue> issues = [.. Refusals.Where(issue => !IsPassing(issue))];
         // The run of another node may have stopped it for a while.
         var stopped = Nodes.Where(node => !withAgent.Contains(node) && !view.Node(node)!.Standby);
         if (issues.Count == 0)

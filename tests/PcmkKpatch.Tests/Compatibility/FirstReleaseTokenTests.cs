@@ -23,25 +23,13 @@ public sealed class FirstReleaseTokenTests
     ];
 
     [Test]
-    public void each_token_is_read_and_written_again(
+    public void each_token_is_read(
         [ValueSource(nameof(Tokens))] (string Old, Token Today) token, [Values("", Failed)] string failures)
     {
         var read = FirstReleaseToken.Parse(token.Old + failures);
 
-        Assert.That(read, Is.EqualTo(token.Today with { FirstReleaseText = token.Old + failures }));
-        var held = FirstReleaseToken.Parse($"held {Holder} why={failures}");
-        Assert.That(FirstReleaseToken.Write(held, token.Today), Is.EqualTo(token.Old + failures));
+        Assert.That(read, Is.EqualTo(token.Today with { HasOldFormat = true }));
     }
-
-    [Test]
-    public void a_free_token_does_not_name_the_next_node() => Assert.That(
-        FirstReleaseToken.Write(FirstReleaseToken.Parse($"held {Holder} why="), Token.FreeFor("b")),
-        Is.EqualTo("free"));
-
-    [Test]
-    public void resume_forgets_the_failures() => Assert.That(
-        FirstReleaseToken.Write(FirstReleaseToken.Parse($"halted {Holder} why=x{Failed}"), Token.Free),
-        Is.EqualTo("free"));
 
     [TestCase("")]
     [TestCase("free failed=1:abc1:a']")]

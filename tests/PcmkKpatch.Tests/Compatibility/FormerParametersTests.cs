@@ -22,7 +22,6 @@ public sealed class FormerParametersTests
         Assert.That(ParameterChecks.CheckNames(With(name, former)), Is.Empty, "it refuses no run");
     }
 
-    // A worker of the second release may still run after the upgrade, and would refuse the former value.
     [Test]
     public void the_worker_gets_the_value_in_the_words_of_today() => Assert.That(
         Parameters.Text(name => name == "drain" ? "health" : null), Does.Contain("\ndrain=standby\n"));

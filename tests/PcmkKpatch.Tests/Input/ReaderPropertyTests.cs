@@ -37,9 +37,7 @@ public sealed class ReaderPropertyTests
         if (Parameters.Parse(Value, out var errors) is not { } policy)
             return errors is [var error] && error.StartsWith($"{name}=", StringComparison.Ordinal);
         _ = policy.Timetable().Open(s_now);
-        var older = VersionChecks.RespellForOlder(name, text);
-        return Parameters.FromText(Parameters.Text(Value), out _) == policy
-            && (older is null || VersionChecks.RespellForOlder(name, older) is null);
+        return Parameters.FromText(Parameters.Text(Value), out _) == policy;
     });
 
     [Test]

@@ -66,12 +66,13 @@ public sealed class SpellingTests
     [TestCase("blackout", "Thu, 24 Dec 2026, 12/31/2026, 05/05/2027", "2026-12-24, 2026-12-31, 2027-05-05")]
     [TestCase("blackout", "Dec 24-26, *-05-01, 24.12...6.1., 1 May", "12-24..12-26, 05-01, 12-24..01-06, 05-01")]
     [TestCase("blackout", "2026-358, 2026-W52-5", "2026-12-24, 2026-12-25")]
-    public void a_spelling_means_its_plain_form_which_every_release_reads(string name, string typed, string plain)
+    [TestCase("soak", "1500ms", "1.5s")]
+    [TestCase("window", "Sat 0:00-23:59:59", "Sat 00:00-23:59:59")]
+    [TestCase("gates", "reboot.modules-missing=OFF", "reboot.modules-missing=off")]
+    public void a_spelling_means_its_plain_form(string name, string typed, string plain)
     {
         Assert.That(Parameters.Respell(name, typed), Is.EqualTo(plain));
         Assert.That(With(name, typed), Is.EqualTo(With(name, plain)));
-        Assert.That(VersionChecks.RespellForOlder(name, typed), Is.EqualTo(plain));
-        Assert.That(VersionChecks.RespellForOlder(name, plain), Is.Null);
     }
 
     [TestCase("soak", "007sec")]
@@ -82,20 +83,8 @@ public sealed class SpellingTests
     [TestCase("timezone", "utc")]
     [TestCase("health_check", "/opt/with space ")]
     [TestCase("soak", "")]
-    public void what_an_older_release_reads_needs_no_other_spelling(string name, string value)
-    {
+    public void what_an_older_release_has_accepted_is_still_read(string name, string value) =>
         Assert.That(With(name, value), Is.Not.Null);
-        Assert.That(VersionChecks.RespellForOlder(name, value), Is.Null);
-    }
-
-    [TestCase("soak", "1500ms", "1.5s", "2s")]
-    [TestCase("window", "Sat 0:00-23:59:59", "Sat 00:00-23:59:59", "Sat 00:00-23:59")]
-    [TestCase("gates", "reboot.modules-missing=OFF", "reboot.modules-missing=off", "")]
-    public void an_older_release_knows_less(string name, string typed, string plain, string older)
-    {
-        Assert.That(Parameters.Respell(name, typed), Is.EqualTo(plain));
-        Assert.That(VersionChecks.RespellForOlder(name, plain), Is.EqualTo(older));
-    }
 
     [Test]
     public void the_worker_can_read_a_list_whose_plain_form_is_too_long()

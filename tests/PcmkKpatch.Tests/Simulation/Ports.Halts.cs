@@ -8,7 +8,7 @@ internal sealed partial class SimPorts : IHalts, ISetup
         : halt);
 
     IReadOnlyDictionary<string, Halt> IHalts.ReadPublished() => Call("Halts.ReadPublished", () =>
-        (node.Partition?.Members ?? []).Where(member => member is { IsOldVersion: false, PublishedHalt: { } })
+        (node.Partition?.Members ?? []).Where(member => member.PublishedHalt is not null)
             .ToDictionary(member => member.Name, member => member.PublishedHalt!));
 
     IReadOnlyList<string> IHalts.ReadResumed() =>

@@ -8,7 +8,7 @@ internal sealed partial class SimPorts
         () => [.. world.Cluster.CibOf(node).Configuration.Histories.Values.Select(one => one.Parsed)]);
 
     IReadOnlyDictionary<string, string> ITrials.ReadMessages() => Call("Trials.ReadMessages", () =>
-        (node.Partition?.Members ?? []).Where(member => member is { TrialMessage.Length: > 0, IsOldVersion: false })
+        (node.Partition?.Members ?? []).Where(member => member.TrialMessage.Length > 0)
             .ToDictionary(member => member.Name, member => member.TrialMessage));
 
     void ITrials.Send(string message) => Call("Trials.Send", () => node.TrialMessage = node.Partition is null

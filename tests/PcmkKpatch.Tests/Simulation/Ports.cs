@@ -59,11 +59,6 @@ internal sealed partial class SimPorts(World world, SimNode node)
         return view;
     }
 
-    // An older node does not ask.
-    IReadOnlyDictionary<string, string> ICluster.ReadVersions() => Call("Cluster.ReadVersions", () =>
-        (node.Partition?.Members ?? []).Where(member => member.IsOldVersion && !node.IsOldVersion)
-            .ToDictionary(member => member.Name, _ => NodeView.OlderVersion));
-
     Standby ICluster.ReadStandby() => Call("Cluster.ReadStandby", () =>
     {
         world.Laws.ReadingStandby(node);
@@ -157,8 +152,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
         }
     }
 
-    ClusterConfig IImpactForecast.Config() =>
-        Call("Forecast.Config", () => node.IsOldVersion ? Views.Config : world.Config);
+    ClusterConfig IImpactForecast.Config() => Call("Forecast.Config", () => world.Config);
 
     IReadOnlyList<MoveConstraint> IImpactForecast.MoveConstraints() =>
         Call<IReadOnlyList<MoveConstraint>>("Forecast.MoveConstraints", () => []);

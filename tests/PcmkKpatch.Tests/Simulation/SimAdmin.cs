@@ -231,11 +231,7 @@ internal sealed class SimAdmin(World world)
         {
             var ports = new SimPorts(world, on ?? partition.Members[0]) { IsReliable = true }.All;
             var token = partition.Cib.Stored.Token;
-            var plan = OperatorRules.Resume(
-                token,
-                lacksAgent: () => false,
-                () => partition.Cib.ParsedRequest,
-                () => VersionChecks.FindIgnoredParameter(token, ports.Cluster, ports.Forecast.Config));
+            var plan = OperatorRules.Resume(token, lacksAgent: () => false, () => partition.Cib.ParsedRequest);
             if (plan.Cancels is not null)
                 CancelRehearsal();
             if (plan.Refusal is null)

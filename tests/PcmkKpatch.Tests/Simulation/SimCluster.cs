@@ -327,7 +327,7 @@ internal sealed partial class SimCluster
         [AttributeNames.Reboot] = node.RebootText ?? "",
         [AttributeNames.Patch] = node.PatchAttribute ?? "",
         [AttributeNames.Since] = node.PatchAttribute is null ? "" : node.Disk.FirstSeen.Text,
-        [AttributeNames.Product] = node.IsOldVersion ? "0.1.0" : "",
+        [AttributeNames.Product] = node.Version,
         [AttributeNames.Rehearsal] = node.RehearsedAttribute ?? "",
     };
 

@@ -102,8 +102,8 @@ internal sealed partial class SimNode
     /// <summary>Its release of Pacemaker is older than that of the other nodes.</summary>
     public bool HasOldPacemaker { get; set; }
 
-    /// <summary>Its pcmk-kpatch is from before trials under load existed, so it never answers.</summary>
-    public bool IsOldVersion { get; set; }
+    /// <summary>The version of pcmk-kpatch that it publishes.</summary>
+    public string Version { get; set; } = "";
 
     /// <summary>systemd accepts the request to reboot, but does not reboot.</summary>
     public bool RebootHangs { get; set; }

@@ -10,8 +10,6 @@ internal class ForwardingCluster(ICluster inner) : ICluster
 
     public void BumpCibVersion() => inner.BumpCibVersion();
 
-    public virtual IReadOnlyDictionary<string, string> ReadVersions() => inner.ReadVersions();
-
     public virtual Standby ReadStandby() => inner.ReadStandby();
 
     public virtual void SetStandby() => inner.SetStandby();

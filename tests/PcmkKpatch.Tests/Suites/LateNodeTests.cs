@@ -140,17 +140,6 @@ public sealed class LateNodeTests
     }
 
     [Test]
-    public void a_node_of_an_older_release_is_waited_for()
-    {
-        var story = ArrivingOnA(nodes: 2);
-        story.B.IsOldVersion = true;
-
-        story.World.Run(10 * s_minute);
-
-        Assert.That(story.A.StateAttribute, Does.StartWith("waiting fleet.patch-awaited:"));
-    }
-
-    [Test]
     public void a_run_by_hand_does_not_wait_and_neither_does_its_next_attempt()
     {
         var story = ArrivingOnA();

@@ -73,7 +73,7 @@ public sealed class OperatorRulesTests
     {
         var token = text is null ? null : Token.Parse(text);
 
-        var plan = OperatorRules.Resume(token, () => lacksAgent, () => null, () => null);
+        var plan = OperatorRules.Resume(token, () => lacksAgent, () => null);
 
         Assert.That((plan.Refusal is null, plan.Next), Is.EqualTo((isFreed, isFreed ? Token.Free : null)));
     }

@@ -55,4 +55,19 @@ public sealed class SetupTests
 
         PublishedWork.FindInSetup(new NodeFindings(default, issues)).Expect("disk.full");
     }
+
+    [Test]
+    public void no_run_starts_before_the_last_node_is_upgraded_from_the_first_version()
+    {
+        var story = new Story(new WorldOptions { Nodes = 2 });
+        story.B.Version = "0.1.0";
+        story.World.Cluster.AttributesChanged(story.B);
+
+        story.World.Run(TimeSpan.FromMinutes(5));
+        Assert.That(story.A.StateAttribute, Does.Contain("upgrade.nodes-left"));
+
+        story.B.Version = "0.2.0";
+        story.World.Cluster.AttributesChanged(story.B);
+        story.UntilAllPatched();
+    }
 }

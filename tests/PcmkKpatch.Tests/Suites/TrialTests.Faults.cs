@@ -97,13 +97,14 @@ public sealed partial class TrialTests
     }
 
     [Test]
-    public void a_patched_node_with_the_last_release_only_has_to_stay_a_member([Values] bool panics)
+    public void a_patched_node_without_its_agent_only_has_to_stay_a_member([Values] bool panics)
     {
         var story = Begin(load: panics ? LoadOutcome.PanicUnderLoad : LoadOutcome.Accept);
-        story.A.IsOldVersion = true;
+        story.AtPhase(story.B, Phase.Gate, world => world.Admin.Pin(SimResources.Agent, story.B));
 
-        story.UntilEnded();
+        story.Until(() => story.B.Disk.Last?.Verdict is Verdict.TrialFailed or Verdict.Patched, "its run ends");
 
-        Assert.That(story.B.Disk.Last!.Verdict, Is.EqualTo(panics ? Verdict.TrialFailed : Verdict.Patched));
+        Assert.That(story.B.Disk.Last!.Trial!.Carriers.Single().CanAnswer, Is.False);
+        Assert.That(story.B.Disk.Last.Verdict, Is.EqualTo(panics ? Verdict.TrialFailed : Verdict.Patched));
     }
 }

@@ -38,7 +38,7 @@ internal sealed class FirstReleaseClusterTests
 
         var after = CibAdmin.QueryOurs();
         Assert.That(before.Token!.State, Is.Not.EqualTo(TokenState.Unreadable));
-        Assert.That(after.Token, Is.EqualTo(before.Token with { FirstReleaseText = null }));
+        Assert.That(after.Token, Is.EqualTo(before.Token with { HasOldFormat = false }));
         Assert.That(after.Rehearsal, Is.EqualTo(before.Rehearsal));
         Assert.That(after.Holds.Select(stored => stored.Hold.Text), Is.EqualTo(holds));
         // The agent only reads the CIB up to the nodes.
@@ -49,13 +49,13 @@ internal sealed class FirstReleaseClusterTests
     }
 
     [TestCaseSource(nameof(All))]
-    public void only_the_first_release_is_recognized_by_its_attributes(ReleasedSample sample)
+    public void only_the_releases_before_the_last_one_prevent_a_run(ReleasedSample sample)
     {
         using var cib = Load(sample);
 
         var view = PacemakerCluster.View(CrmMon.Ask(), "node1", quorumByMembership: true, isDcIdle: true);
 
-        Assert.That(FirstReleaseNodes.Check(Token.Free, view).Any(), Is.EqualTo(sample.Commit == "ea0d886"));
+        Assert.That(FirstReleaseNodes.Check(Token.Free, view).Any(), Is.EqualTo(sample.Commit != "711010fe"));
     }
 
     private static CibFile Load(ReleasedSample sample)

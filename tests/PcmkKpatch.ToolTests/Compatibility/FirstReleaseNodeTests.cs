@@ -98,31 +98,49 @@ internal sealed class FirstReleaseNodeTests : IDisposable
     }
 
     [Test]
-    public void the_upgrade_copies_the_quarantine_of_an_old_node_and_keeps_it_from_starting_a_run()
+    public void the_upgrade_starts_the_worker()
     {
-        _box.Cib.Add("configuration/crm_config", Set((CibAdmin.TokenId, "free")));
-        _box.Cib.Publish("n2", ("kpatch-product", "0.1.0"), ("kpatch-state", "soak"), ("kpatch-quarantine", Crashed));
         _box.Lay(_box.Runtime("../systemd/system/marker"), "");
-        _box.Tool("systemctl", "[ $1 != is-active ] || printf 'active\\ninactive\\n'");
+        _box.Tool("systemctl", "[ $1 != is-active ] || printf 'active\\ninactive\\n'; echo \"$*\" >>/run/asked");
 
         var answer = _box.Verb("migrate");
 
         Assert.That((answer.ExitCode, answer.Errors), Is.EqualTo((0, "")));
-        Assert.That(_box.Cib.Value("pcmk-kpatch-upgrade-hold"), Does.StartWith("hold node= "));
-        Assert.That(_box.Verb("quarantine").Output, Does.Contain(Crashed));
+        Assert.That(File.ReadAllLines(_box.Runtime("../asked")), Has.Some.Match("^start .*pcmk-kpatch-run.service"));
+        Assert.That(File.Exists(_box.State("first-seen")), Is.True);
+    }
+
+    [Test]
+    public void the_worker_converts_a_token_that_a_run_has_and_deletes_the_guard()
+    {
+        AddToken("parked node=n2 run=r boot=b since=2026-01-31T22:15:00Z why=stuck");
+
+        Assert.That(_box.Verb("run").ExitCode, Is.Zero);
+
+        Assert.That(Token.Parse(_box.Cib.Token!).IsHeldBy("n2", "r"), Is.True);
+        Assert.That(_box.Cib.Text, Does.Not.Contain("pcmk-kpatch-upgrade"));
+        Assert.That(File.ReadAllText(_box.State("first-release/properties.xml")), Does.Contain("Z why=stuck"));
+    }
+
+    [Test]
+    public void the_token_is_not_converted_beside_an_old_node()
+    {
+        _box.Cib.Publish("n2", ("kpatch-product", "0.1.0"), ("kpatch-state", "idle"));
+        AddToken("free");
+        var before = _box.Cib.Text;
+
+        Assert.That((_box.Verb("run").ExitCode, _box.Cib.Text), Is.EqualTo((0, before)));
         Assert.That(_box.Verb("status").Output, Does.Contain("(upgrade.nodes-left)"));
     }
 
     [Test]
     public void a_node_without_quorum_writes_nothing()
     {
-        _box.Cib.Add("configuration/crm_config", Set((CibAdmin.TokenId, "free")));
-        _box.Lay(_box.Runtime("../systemd/system/marker"), "");
-        _box.Tool("systemctl", "[ $1 != is-active ] || printf 'active\\ninactive\\n'");
+        AddToken("free");
         _box.WithoutQuorum();
         var before = _box.Cib.Text;
 
-        Assert.That((_box.Verb("migrate").ExitCode, _box.Cib.Text), Is.EqualTo((0, before)));
+        Assert.That((_box.Verb("run").ExitCode, _box.Cib.Text), Is.EqualTo((0, before)));
     }
 
     [Test]
@@ -142,6 +160,14 @@ internal sealed class FirstReleaseNodeTests : IDisposable
     public void the_units_know_the_old_probation(string unit, string condition) => Assert.That(
         File.ReadAllLines(Sources.Path("rpm/dist/usr/lib/systemd/system", unit)),
         Has.Member($"ConditionPathExists{condition}/var/lib/pcmk-kpatch/attempt"));
+
+    // The worker first looks at the CIB on the disk.
+    private void AddToken(string text)
+    {
+        _box.Cib.Add("configuration/crm_config", Set((CibAdmin.TokenId, text)));
+        _box.Cib.Add("configuration/crm_config", GuardSet);
+        _box.Lay(_box.Library("pacemaker/cib/cib.xml"), _box.Cib.Text);
+    }
 
     private void Put(string name, string sample)
     {

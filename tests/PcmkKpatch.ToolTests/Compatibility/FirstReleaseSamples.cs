@@ -5,6 +5,12 @@ namespace PcmkKpatch.ToolTests.Compatibility;
 /// <summary>What the real program of the first release wrote on a cluster.</summary>
 internal static class FirstReleaseSamples
 {
+    /// <summary>The hold that 0.2.0 has placed against nodes with the first release.</summary>
+    public const string GuardSet = "<cluster_property_set id=\"pcmk-kpatch-upgrade\">"
+        + "<nvpair id=\"pcmk-kpatch-upgrade-hold\" name=\"kpatch-hold\" value=\"hold node= until= by=pcmk-kpatch "
+        + "why=this%20ends%20by%20itself%20when%20pcmk-kpatch%20is%20upgraded%20on%20all%20nodes\"/>"
+        + "</cluster_property_set>";
+
     public static byte[] Read(string name)
     {
         using var file = File.OpenRead(PathOf(name));

@@ -26,21 +26,21 @@ internal sealed class FirstReleaseSetTests
     {
         AddSet(Text(name));
 
-        Assert.That((_tokens.Read()!.State, _tokens.Read()!.FirstReleaseText), Is.EqualTo((state, Text(name))));
+        Assert.That((_tokens.Read()!.State, _tokens.Read()!.HasOldFormat), Is.EqualTo((state, true)));
         Assert.That(CibAdmin.QueryOurs().Token, Is.EqualTo(_tokens.Read()));
         Assert.That(FirstReleaseSet.FindIn(File.ReadAllBytes(_cib.Path)), Is.EqualTo((true, true)));
     }
 
     [Test]
-    public void the_token_is_changed_in_its_old_format_and_only_if_it_is_unchanged()
+    public void the_token_is_not_changed_before_it_has_moved()
     {
         AddSet(Text("token halted"));
-        var halted = _tokens.Read()!;
+        var before = _cib.Text;
 
-        Assert.That(_tokens.Swap(halted, Token.FreeFor("n2")), Is.True);
-        Assert.That(_tokens.Swap(halted, Token.Held("n1", "r", "b", default)), Is.False);
+        var refusal = Assert.Throws<ToolFailedException>(() => _tokens.Swap(_tokens.Read(), Token.Free));
 
-        Assert.That((_cib.Token, SetOf(CibAdmin.TokenId)), Is.EqualTo(("free", FirstReleaseSet.Id)));
+        Assert.That(refusal.Message, Does.Contain("(upgrade.token-old)"));
+        Assert.That(_cib.Text, Is.EqualTo(before));
     }
 
     [Test]
@@ -53,19 +53,12 @@ internal sealed class FirstReleaseSetTests
     }
 
     [Test]
-    public void the_guard_is_only_placed_beside_the_old_token_and_is_no_hold_for_us()
+    public void a_guard_is_no_hold_for_us()
     {
-        FirstReleaseSet.PlaceGuard();
-        Assert.That(FirstReleaseMove.Read().HasGuard, Is.False);
-
         AddSet("free");
-        FirstReleaseSet.PlaceGuard();
-        FirstReleaseSet.PlaceGuard();
+        AddGuard();
 
-        Assert.That(FirstReleaseMove.Read().HasGuard, Is.True);
-        Assert.That(CibHolds.Clear(null).Single().Hold.Text, Is.EqualTo(Text("kpatch-hold all and node")));
-        Assert.That(FirstReleaseMove.Read().HasGuard, Is.True);
-        _cib.AssertValid();
+        Assert.That(CibHolds.ReadStored().Single().Hold.Text, Is.EqualTo(Text("kpatch-hold all and node")));
     }
 
     [Test]
@@ -75,13 +68,13 @@ internal sealed class FirstReleaseSetTests
         _cib.Replace("<crm_config>", "<crm_config><!-- yours -->");
         if (hasNewSet)
             CibQuarantines.Create(new Quarantine("n2", "b", "p", "abc1", DateTimeOffset.UnixEpoch));
-        FirstReleaseSet.PlaceGuard();
+        AddGuard();
         var before = CibAdmin.QueryOurs();
 
         Assert.That(FirstReleaseMove.Read().Move(), Is.True);
 
         var after = CibAdmin.QueryOurs();
-        Assert.That(after.Token, Is.EqualTo(before.Token! with { FirstReleaseText = null }));
+        Assert.That(after.Token, Is.EqualTo(before.Token! with { HasOldFormat = false }));
         Assert.That(after.Token!.Reason, Does.EndWith("reboot node2"));
         Assert.That(after.Rehearsal!.Id, Is.EqualTo("e90bc5b9c23e").And.EqualTo(before.Rehearsal!.Id));
         Assert.That(after.Holds.Single().Hold, Is.EqualTo(before.Holds.Single().Hold));
@@ -101,7 +94,7 @@ internal sealed class FirstReleaseSetTests
     {
         AddSet(Text("token halted"));
         var halted = _tokens.Read()!.Text;
-        FirstReleaseSet.PlaceGuard();
+        AddGuard();
         CibQuarantines.Create(new Quarantine("n2", "b", "p", "abc1", DateTimeOffset.UnixEpoch));
         if (!isTokenOld)
             _cib.Token = halted;
@@ -155,15 +148,7 @@ internal sealed class FirstReleaseSetTests
         Assert.That(_cib.Value(CibAdmin.RehearsalId), Is.Null);
     }
 
-    [Test]
-    public void a_run_that_ends_writes_its_history_beside_the_old_token()
-    {
-        AddSet(Text("token held"));
-
-        var isSwapped = FirstReleaseSet.SwapToken(_tokens.Read()!, Token.Free, new CibValue(History, "history v1"));
-
-        Assert.That((isSwapped, _cib.Token, _cib.Value(History)), Is.EqualTo((true, "free", "history v1")));
-    }
+    private void AddGuard() => _cib.Add("configuration/crm_config", GuardSet);
 
     private void AddSet(string token) => _cib.Add("configuration/crm_config", Set(
         (CibAdmin.TokenId, token),

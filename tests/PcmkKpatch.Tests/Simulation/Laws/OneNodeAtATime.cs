@@ -48,11 +48,8 @@ internal sealed class OneNodeAtATime(World world) : Law(world)
         // It lets another node begin.
         var chooses = from.State == TokenState.Free && to is { State: TokenState.Free, Next: not null }
             && node.Disk.Journal?.Phase == Phase.Acquire;
-        // An older node would ignore a parameter.
-        var stopsOlder = from.State == TokenState.Free && to.State == TokenState.Halted
-            && node.Disk.Journal?.Phase == Phase.Acquire && World.Nodes.Exists(other => other.IsOldVersion);
         halts |= from.State == TokenState.Free && node.Disk.Journal?.Phase == Phase.Acquire && IsLost(to, partition);
-        if (!takes && !leaves && !parksAgain && !halts && !reboots && !renews && !chooses && !stopsOlder)
+        if (!takes && !leaves && !parksAgain && !halts && !reboots && !renews && !chooses)
             Violated($"{node} in run {run} changes the token from '{from}' to '{to}'");
         if (leaves && to.State != TokenState.Parked)
             _changing.Remove(node);

@@ -133,27 +133,3 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not updated its metrics of pcmk-kpatch for {{ $value | humanizeDuration }}."
           description: "Run there: systemctl status pcmk-kpatch-metrics.timer pcmk-kpatch-metrics.service"
-
-  # The first release had these names for PcmkKpatchNodeLeftInStandby and PcmkKpatchActionRequired. If no route or
-  # silence of yours uses them, remove this group, or drop the alerts with the label "deprecated" in Alertmanager.
-  - name: pcmk-kpatch-deprecated
-    rules:
-      - alert: PcmkKpatchNodeNotHome
-        expr: pcmk_kpatch_drained == 1
-        for: 2h
-        labels:
-          severity: warning
-          deprecated: "true"
-        annotations:
-          summary: "A run has kept {{ $labels.instance }} in standby for two hours."
-          description: "See why: run pcmk-kpatch status there."
-
-      - alert: PcmkKpatchNeedsAttention
-        expr: pcmk_kpatch_action_required_info == 1 unless on (job, instance) pcmk_kpatch_token_info{state=~"halted|parked"}
-        for: 10m
-        labels:
-          severity: warning
-          deprecated: "true"
-        annotations:
-          summary: "The rollout needs you, as seen from {{ $labels.instance }}."
-          description: "{{ $labels.reason }}. See what to do: run pcmk-kpatch status there."
