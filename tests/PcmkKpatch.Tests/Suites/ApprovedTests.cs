@@ -348,7 +348,7 @@ public sealed class ApprovedTests
 
     private static ApprovedPatch ToApproved(PatchModule patch) => new(patch.Name, patch.BuildId);
 
-    private static Approval File(Story story, int? patch, string? app = null) => new()
+    internal static Approval File(Story story, int? patch, string? app = null) => new()
     {
         Since = story.World.MomentOn(story.A).Wall,
         Kernel = SimKernel.Release,
@@ -356,6 +356,6 @@ public sealed class ApprovedTests
         Packages = app is null ? [] : [SimPackages.Package("app", app)],
     };
 
-    private static void Give(Story story, Approval? file) =>
+    internal static void Give(Story story, Approval? file) =>
         story.World.Nodes.ForEach(node => node.Candidates.File = file?.Text);
 }

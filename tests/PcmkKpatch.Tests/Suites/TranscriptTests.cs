@@ -151,6 +151,44 @@ public sealed class TranscriptTests
         Play(Story.WithNewKernel(Story.Rebooting with { Nodes = 2 }), story =>
             story.World.Nodes.ForEach(node => node.ClusterDisabledAtBoot = true));
 
+    [Test]
+    public void a_hook_is_called_around_each_drain() => Play(new Story(HookTests.Options with { Nodes = 2 }), _ => { });
+
+    [Test]
+    public void a_hook_works_on_request() => Play(WithHookRequested(UpdateKind.Hook), _ => { });
+
+    [Test]
+    public void a_hook_installs_a_kernel_on_request() => Play(WithHookRequested(UpdateKind.HookAndReboot), story =>
+        story.World.Nodes.ForEach(node => node.Packages.Offered["kernel"] = SimKernel.NewerRelease));
+
+    [Test]
+    public void a_half_updated_node_is_repaired() => Play(UpdateTests.Requested(new() { Nodes = 2 }), story =>
+    {
+        story.A.Packages.NextOutcome = TransactionOutcome.Killed;
+        story.UntilPhase(story.A, Phase.Repair);
+        story.A.Packages.NextOutcome = TransactionOutcome.Complete;
+        Assert.That(story.World.Admin.Updates.Repair(story.A), Is.Null);
+    });
+
+    [Test]
+    public void a_patch_fails_in_its_trial_under_load() =>
+        Play(new Story(new WorldOptions { Nodes = 2 }), story => story.A.NextLoad = LoadOutcome.PanicUnderLoad);
+
+    [Test]
+    public void two_nodes_follow_an_approved_file() => Play(new(ApprovedTests.Options with { Nodes = 2 }), story =>
+    {
+        ApprovedTests.Give(story, ApprovedTests.File(story, patch: 1, app: "2"));
+        story.Until(() => story.World.Nodes.TrueForAll(node => node.Disk.Last is not null), "both have had a run");
+    });
+
+    private static Story WithHookRequested(UpdateKind kind)
+    {
+        var story = new Story(HookTests.Options with { Nodes = 2 });
+        story.World.Nodes.ForEach(node => node.Disk.Installed = null);
+        story.World.Admin.Updates.Place("", kind);
+        return story;
+    }
+
     private static Story WithoutPatch()
     {
         var story = new Story();
