@@ -19,7 +19,7 @@ internal static class RemoteNode
         var state = DueWork.Find(reboot: null, sys.Choose(policy.Patch, kernel.Release), kernel) switch
         {
             [{ Unusable: { } issue }] => NodeState.RequireAction(issue.Why, issue.Id),
-            [{ Patch: { } patch }] => NodeState.RequireAction(
+            [{ Work.Patch: { } patch }] => NodeState.RequireAction(
                 $"{patch.Name} must be loaded by hand, because no run starts on a remote or guest node"),
             _ => NodeState.Idle,
         };

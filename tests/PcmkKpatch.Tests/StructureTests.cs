@@ -23,7 +23,7 @@ public sealed class StructureTests
 
     // It knows the earlier releases, and may use every folder. Only these types of the core ask it, in one line each.
     private const string Compatibility = "Compatibility";
-    private static readonly string[] s_hooks = ["Metadata", "ParameterChecks", "ParameterReader", "Preflight"];
+    private static readonly string[] s_hooks = ["Metadata", "ParameterChecks", "ParameterReader", "Preflight", "Run"];
 
     private static readonly IReadOnlyList<SyntaxTree> s_code =
     [

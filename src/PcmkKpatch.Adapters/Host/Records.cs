@@ -131,7 +131,7 @@ internal sealed partial class Records : JsonSerializerContext
             // An older version has kept its limits, whatever the timeouts of the resources.
             Policy = Parameters.Defaults with { DrainTimeoutGrows = false, ConfirmTimeoutGrows = false },
             Patch = patch,
-            NewKernel = new KernelChange("", "") { Patch = patch },
+            NewKernel = new StoredWork("", "") { Patch = patch },
             Rehearsal = new RehearsalNotes { Id = "" },
             DrainRecord = new DrainRecord(),
             Trial = new Trial([], new TrialSubject("", null), [], IsDrained: false),

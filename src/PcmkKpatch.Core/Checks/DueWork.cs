@@ -1,11 +1,9 @@
 namespace PcmkKpatch.Core.Checks;
 
-/// <summary>What a run on this node would do. A rehearsal has none of these.</summary>
+/// <summary>One alternative of what a run on this node would do.</summary>
 public sealed record DueTask
 {
-    public PatchModule? Patch { get; init; }
-
-    public KernelChange? NewKernel { get; init; }
+    public Work Work { get; init; } = Work.None;
 
     /// <summary>Why the patch or the update cannot be used. No run chooses such a task.</summary>
     public Issue? Unusable { get; init; }
@@ -28,7 +26,7 @@ public static class DueWork
         var patch = ports.ChoosePatch(policy, kernel.Release);
         if (ReadUpdate(readRequest(), kernel, ports) is { } update)
         {
-            var reboot = update.NewKernel is null ? ReadReboot(policy, kernel, ports) : null;
+            var reboot = update.Unusable is null ? null : ReadReboot(policy, kernel, ports);
             return [update, .. Find(reboot, patch, kernel)];
         }
 
@@ -43,31 +41,26 @@ public static class DueWork
             return null;
         if (request.IsRefused)
             return new() { Unusable = Catalogue.UpdateRefused.With(request.RefusedBy, request.Reason) };
+        var work = Work.Of(request, kernel.Release);
         if (request is { IsAgreed: true, IsByHook: true })
-        {
-            // This kernel is what the trial under load asks for. The run finds out later which one it really gets.
-            var expected = request.Kernel.Length > 0 ? request.Kernel : kernel.Release;
-            return new() { NewKernel = new(kernel.Release, expected) { Update = PackageUpdate.OfHook(request) } };
-        }
-
+            return new() { Work = work };
         var prepared = request.IsAgreed ? ports.Updater.ReadPrepared(request.Id) : null;
         if (prepared is null || (prepared.Changes.Count == 0 && kernel.Release == request.Kernel))
             return new() { Unusable = Catalogue.UpdatePreparing.With() };
-        var reboot = new KernelChange(kernel.Release, request.Kernel);
-        return new() { NewKernel = reboot with { Update = PackageUpdate.Of(prepared), Patch = prepared.Patch } };
+        return new() { Work = work.With(InstallPackages.Of(prepared)).WithPatch(prepared.Patch) };
     }
 
     /// <summary>A reboot comes first, because its run also loads the patch for the new kernel.</summary>
     /// <param name="reboot">The reboot that is due, or null.</param>
     /// <param name="patch">The patch for the running kernel.</param>
     /// <param name="kernel">The running kernel.</param>
-    public static IReadOnlyList<DueTask> Find(KernelChange? reboot, PatchChoice patch, KernelView kernel)
+    public static IReadOnlyList<DueTask> Find(BootKernel? reboot, PatchChoice patch, KernelView kernel)
     {
-        List<DueTask> due = reboot is null ? [] : [new() { NewKernel = reboot }];
+        List<DueTask> due = reboot is null ? [] : [new() { Work = new(reboot) }];
         if (patch is PatchChoice.Unusable unusable)
             due.Add(new() { Unusable = unusable.Why });
         else if (patch is PatchChoice.Found found && PatchStates.Check(patch, kernel) == PatchState.Due)
-            due.Add(new() { Patch = found.Module });
+            due.Add(new() { Work = Work.Of(found.Module) });
         return due;
     }
 
@@ -87,12 +80,16 @@ public static class DueWork
         return new DueChoice(null, refused);
     }
 
+    /// <summary>The patch that is due for the running kernel, or null.</summary>
+    public static PatchModule? FindPatch(IReadOnlyList<DueTask> due) =>
+        due.Select(task => task.Work.PatchAlone).FirstOrDefault(patch => patch is not null);
+
     /// <summary>What a node publishes while no worker runs there.</summary>
     public static NodeState StateOf(IReadOnlyList<DueTask> due) =>
         due.Any(task => task.Unusable is null) ? NodeState.Due : NodeState.Idle;
 
     /// <summary>The reboot that is due, from the boot loader itself. Null if none is.</summary>
-    public static KernelChange? ReadReboot(Policy policy, KernelView kernel, NodePorts ports) => FindReboot(
+    public static BootKernel? ReadReboot(Policy policy, KernelView kernel, NodePorts ports) => FindReboot(
         policy,
         kernel.Release,
         () => ports.BootLoader.ReadNextKernel().OrNull(),
@@ -103,14 +100,14 @@ public static class DueWork
     /// <param name="running">The release of its kernel.</param>
     /// <param name="next">The release of the kernel that it starts next. Null if that is unknown.</param>
     /// <param name="need">What <see cref="RebootNeed.TextOf"/> returned. Null if it has not checked that yet.</param>
-    public static KernelChange? FindReboot(Policy policy, string running, string? next, string? need) =>
+    public static BootKernel? FindReboot(Policy policy, string running, string? next, string? need) =>
         FindReboot(policy, running, () => next, () => need is null || need.Split(' ')[0] == RebootAnswer.Wait.Word());
 
     // If it is unknown whether the reboot may wait, it is due, and a check tells you.
-    private static KernelChange? FindReboot(Policy policy, string running, Func<string?> readNext, Func<bool> mayWait)
+    private static BootKernel? FindReboot(Policy policy, string running, Func<string?> readNext, Func<bool> mayWait)
     {
         if (policy.Reboot == KernelReboot.No || readNext() is not { } next || !KernelRelease.IsNewer(next, running))
             return null;
-        return policy.Reboot == KernelReboot.Needed && mayWait() ? null : new KernelChange(running, next);
+        return policy.Reboot == KernelReboot.Needed && mayWait() ? null : new BootKernel(running, next);
     }
 }

@@ -34,18 +34,18 @@ internal sealed class FollowingChecks(NodePorts ports, Policy policy)
     }
 
     /// <summary>The checks of a reboot. An update for the approved file has only to wait for equal files.</summary>
-    public IEnumerable<Issue> CheckReboot(KernelChange planned, Func<ClusterView> readCluster)
+    public IEnumerable<Issue> CheckReboot(Work work, Func<ClusterView> readCluster)
     {
         var selection = Selection.Of(policy, ports);
-        if (policy.Approved is null || planned.Update is { IsByHook: true })
+        if (policy.Approved is null || !work.IsPredictable)
             return [];
         if (!selection.Current.IsKnown(out var current, out var why))
             return [Catalogue.ApprovedUnreadable.With(policy.Approved, why)];
-        Issue? issue = planned.Update is not null
+        Issue? issue = work.Update is not null
             ? FindDifference(selection, current, readCluster())
-            : FindObstacle(readCluster) ?? (selection.InEffect!.Kernel == planned.To
+            : FindObstacle(readCluster) ?? (selection.InEffect!.Kernel == work.Kernel
                 ? null
-                : Catalogue.ApprovedOther.With($"kernel {planned.To}", policy.Approved));
+                : Catalogue.ApprovedOther.With($"kernel {work.Kernel}", policy.Approved));
         return issue is null ? [] : [issue];
     }
 

@@ -4,8 +4,8 @@ namespace PcmkKpatch.Core.Checks;
 public sealed partial record Preflight
 {
     // You have chosen the kernel of an update for all nodes, and it is not installed yet.
-    private IEnumerable<Issue> UnlessUpdating(Func<IEnumerable<Issue>> check) =>
-        NewKernel!.Update is null ? check() : [];
+    private IEnumerable<Issue> ForRebootAlone(Func<BootKernel, IEnumerable<Issue>> check) =>
+        Work.Changes is [BootKernel planned, ..] ? check(planned) : [];
 
     private FollowingChecks Following => new(Ports, Policy);
 
@@ -14,13 +14,13 @@ public sealed partial record Preflight
     private IEnumerable<Issue> CheckAge() =>
         (Following.FindObstacle(() => Cluster) ?? Selection.Of(Policy, Ports).FindWait(Patch!)) is { } why ? [why] : [];
 
-    private IEnumerable<Issue> CheckSameKernel() => RebootChecks.CheckSameKernel(NewKernel!, Cluster);
+    private IEnumerable<Issue> CheckSameKernel(BootKernel planned) => RebootChecks.CheckSameKernel(planned, Cluster);
 
     // If you start a run by hand, or request a new update, you have fixed what made the last run fail.
     private IEnumerable<Issue> CheckRetryDelay()
     {
         var last = Ports.Host.IsDebugStart ? null : Ports.Journal.ReadLast();
-        var isNewUpdate = NewKernel?.Update is { } update && update.Id != last?.Update?.Id;
+        var isNewUpdate = Work.Update is { } update && update.Id != last?.Update?.Id;
         return isNewUpdate ? [] : ScheduleChecks.CheckRetryDelay(last, Patch, Policy, Now);
     }
 
@@ -28,23 +28,17 @@ public sealed partial record Preflight
     private IEnumerable<Issue> CheckTimetable() => IsRehearsal
         ? []
         : ScheduleChecks.CheckTimetable(
-            Policy.Timetable(),
-            Run.Estimate(Policy, ReadComparableRun(), withReboot: NewKernel is not null) + EstimateTrial(),
-            Now);
-
-    // An update takes longer than a reboot alone.
-    private Run? ReadComparableRun() =>
-        Ports.Journal.ReadLast() is { } last && (NewKernel?.Update is null || last.Update is not null) ? last : null;
+            Policy.Timetable(), Run.Estimate(Policy, Ports.Journal.ReadLast(), Work) + EstimateTrial(), Now);
 
     // The wait for a trial under load must fit into the window, too.
     private TimeSpan EstimateTrial()
     {
         var isLimited = Policy.Window.Length > 0 || Policy.Blackout.Length > 0;
-        if (!isLimited || HasHadTrial || !Policy.HasTrials(withReboot: NewKernel is not null)
-            || TrialSubject.Of(NewKernel, Patch) is not { } wanted || Ports.Host.IsDebugStart)
+        if (!isLimited || HasHadTrial || !Policy.HasTrials(withReboot: Work.LeavesCluster)
+            || TrialSubject.Of(Work) is not { } wanted || Ports.Host.IsDebugStart)
             return TimeSpan.Zero;
         var planner = new TrialPlanner(Cluster, Ports.Trials.ReadHistories());
-        return planner.FindSubject(Node, wanted, isKernelNew: NewKernel is not null) is null
+        return planner.FindSubject(Node, wanted, isKernelNew: Work.LeavesCluster) is null
             ? TimeSpan.Zero
             : Policy.Soak;
     }
@@ -59,13 +53,13 @@ public sealed partial record Preflight
             .Where(issue => issue.Kind.ActionRequired);
     }
 
-    private IEnumerable<Issue> CheckFirstTime() =>
-        RebootChecks.CheckFirstTime(NewKernel!, Ports.Journal.ReadLast(), Node);
+    private IEnumerable<Issue> CheckFirstTime(BootKernel planned) =>
+        RebootChecks.CheckFirstTime(planned, Ports.Journal.ReadLast(), Node);
 
     // You should learn this before a node is unhealthy. But do not repeat what refuses the run anyway.
     private IEnumerable<Issue> CheckRollback()
     {
-        if (Policy.Rollback != Rollback.Reboot || NewKernel is not null)
+        if (Policy.Rollback != Rollback.Reboot || Work.LeavesCluster)
             return [];
         var known = QuorumChecks.Check(Ports.Forecast, Cluster).Where(why => Levels.LevelOf(why) == GateLevel.Refuse);
         return RebootSafety.CheckRollback(Ports, Cluster, Node, Policy, Drain).Except(known)
@@ -78,37 +72,37 @@ public sealed partial record Preflight
             yield return issue;
     }
 
-    private IEnumerable<Issue> CheckKernelFiles()
+    private IEnumerable<Issue> CheckKernelFiles(BootKernel planned)
     {
-        if (Ports.BootLoader.CheckFiles(NewKernel!.To) is { } problem)
-            yield return Catalogue.RebootKernelIncomplete.With(Node, NewKernel.To, problem);
+        if (Ports.BootLoader.CheckFiles(planned.To) is { } problem)
+            yield return Catalogue.RebootKernelIncomplete.With(Node, planned.To, problem);
     }
 
-    private IEnumerable<Issue> CheckPatchesForNewKernel()
+    private IEnumerable<Issue> CheckPatchesForNewKernel(BootKernel planned)
     {
-        if (Ports.BootLoader.FindWhyNoPatches(NewKernel!.To) is { } reason)
-            yield return Catalogue.KernelNextWithoutPatches.With(NewKernel.To, reason);
+        if (Ports.BootLoader.FindWhyNoPatches(planned.To) is { } reason)
+            yield return Catalogue.KernelNextWithoutPatches.With(planned.To, reason);
     }
 
     // Only the gate asks this. With patch=package, a node that waits would ask dnf about both kernels again and again,
     // because only the last answer is kept. If no patch for the new kernel is known, the check above reports that.
     private IEnumerable<Issue> CheckChosenPatch()
     {
-        if (NewKernel!.Update is { IsByHook: true })
+        if (!Work.IsPredictable)
             return [];
-        var choice = NewKernel is { Update: not null, Patch: { } downloaded }
+        var choice = Work is { Update: not null, Patch: { } downloaded }
             ? new PatchChoice.Found(downloaded)
-            : Ports.ChoosePatch(Policy, NewKernel!.To);
+            : Ports.ChoosePatch(Policy, Work.Kernel!);
         // Such a patch is never loaded, so the node would return without one.
-        if (choice is PatchChoice.Found { Module: var patch } && patch.Release == NewKernel.To)
+        if (choice is PatchChoice.Found { Module: var patch } && patch.Release == Work.Kernel)
         {
             return PatchChecks.CheckTrust(patch, Kernel, Ports.Probation.ReadQuarantined())
                 .Concat(CheckQuarantine(patch)).Concat(Selection.Of(Policy, Ports).CheckApproved(patch));
         }
 
-        return NewKernel.Update is null && Ports.BootLoader.FindWhyNoPatches(NewKernel.To) is null
-            ? RebootChecks.CheckPatch(NewKernel, choice, Policy, Node)
-            : [];
+        return ForRebootAlone(planned => Ports.BootLoader.FindWhyNoPatches(planned.To) is null
+            ? RebootChecks.CheckPatch(planned, choice, Policy, Node)
+            : []);
     }
 
     // With debug-start, you have asked for this node.
@@ -116,7 +110,7 @@ public sealed partial record Preflight
         ? FleetChecks.CheckRefuge(Patch, Cluster, Policy.NodeOrder())
         : [];
 
-    private IEnumerable<Issue> CheckNeed() => RebootChecks.CheckNeed(Policy, Cluster, Now.Wall);
+    private IEnumerable<Issue> CheckNeed(BootKernel _) => RebootChecks.CheckNeed(Policy, Cluster, Now.Wall);
 
     private IEnumerable<Issue> CheckHolds() =>
         IsRehearsal ? [] : ScheduleChecks.CheckHolds(Holds.OfNodes, Node, Now);

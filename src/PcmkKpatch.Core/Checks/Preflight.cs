@@ -20,7 +20,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Patch, Always, on => PatchChecks.Check(on.Patch!, on.Kernel, on.Ports.Probation.ReadQuarantined())),
         new(Scope.Patch, Always, on => Selection.Of(on.Policy, on.Ports).CheckApproved(on.Patch!)),
         new(Scope.Patch, Stage.Acquire, on => on.CheckAge()),
-        new(Scope.Reboot, Stage.Acquire, on => on.Following.CheckReboot(on.NewKernel!, () => on.Cluster)),
+        new(Scope.Reboot, Stage.Acquire, on => on.Following.CheckReboot(on.Work, () => on.Cluster)),
         new(Scope.Patch, Stage.Acquire | Stage.Gate, on => KernelChecks.CheckSupport(on.Kernel.Support, on.Patch)),
 
         // May a run start at this time? The window comes last: if you must act, you learn it before the window opens.
@@ -30,14 +30,14 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
 
         // May this node reboot?
         new(Scope.Reboot, Stage.Acquire, on => on.CheckRetryDelay()),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckFirstTime)),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckSameKernel)),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckFirstTime)),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckSameKernel)),
         new(Scope.Reboot, Stage.Acquire, on => RebootSafety.CheckSetup(on.Ports, on.Cluster, on.Node)),
         new(Scope.Reboot, Always, on => on.CheckInhibitor()),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckKernelFiles)),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckPatchesForNewKernel)),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckKernelFiles)),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckPatchesForNewKernel)),
         new(Scope.Reboot, Stage.Gate, on => on.CheckChosenPatch()),
-        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.UnlessUpdating(on.CheckNeed)),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckNeed)),
 
         // Is it this node's turn?
         new(Scope.Cluster, Stage.Acquire, on => on.CheckToken()),
@@ -113,11 +113,11 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
     /// <summary>A run that you start by hand needs no token.</summary>
     public bool NeedsToken { get; init; } = true;
 
-    /// <summary>The patch that is due on this node. Null if there is none, or in a rehearsal.</summary>
-    public PatchModule? Patch { get; init; }
+    /// <summary>What the run would do. None if nothing is due, or in a rehearsal.</summary>
+    public Work Work { get; init; } = Work.None;
 
-    /// <summary>The reboot that is due on this node. Null if none is.</summary>
-    public KernelChange? NewKernel { get; init; }
+    /// <summary>The patch that is due for the running kernel, or null.</summary>
+    public PatchModule? Patch => Work.PatchAlone;
 
     /// <summary>The run is a rehearsal.</summary>
     public bool IsRehearsal { get; init; }
@@ -128,12 +128,12 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
     /// <summary>How the node would be drained. A reboot always drains it.</summary>
     public DrainMode Drain
     {
-        get => NewKernel is null ? field : DrainMode.Standby;
+        get => Work.LeavesCluster ? DrainMode.Standby : field;
         init;
     } = Policy.Drain;
 
     /// <summary>What the issues lead to in this run.</summary>
-    public GateLevels Levels => Policy.Levels(Drain, reboots: NewKernel is not null);
+    public GateLevels Levels => Policy.Levels(Drain, reboots: Work.LeavesCluster);
 
     /// <summary>
     /// True if the drain, or the reboot of a rollback, stops everything on the node. An orderly reboot stops the
@@ -143,7 +143,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         drain == DrainMode.Standby || policy.Rollback == Rollback.Reboot;
 
     /// <summary>The checks for that task.</summary>
-    public Preflight For(DueTask task) => this with { Patch = task.Patch, NewKernel = task.NewKernel };
+    public Preflight For(DueTask task) => this with { Work = task.Work };
 
     /// <summary>
     /// Asks the checks of a stage. The first issue that refuses ends it, so later checks are not asked.
@@ -187,7 +187,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
     public IEnumerable<Issue> FindOnThisNode()
     {
         // A reboot takes longer than a patch, so a window may be too short only for this node.
-        var ofWindow = NewKernel is null ? [] : CheckTimetable().Where(issue =>
+        var ofWindow = !Work.LeavesCluster ? [] : CheckTimetable().Where(issue =>
             issue.Id == Catalogue.ScheduleTimeLeft.Id || issue.Id == Catalogue.ScheduleTooShort.Id);
         return Find(Scope.ThisNode).Concat(Find(Scope.Patch)).Concat(Find(Scope.Reboot)).Concat(ofWindow);
     }
@@ -203,9 +203,9 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
     private IEnumerable<Issue> Find(Entry check) => check.Scope switch
     {
         Scope.Patch when Patch is null => [],
-        Scope.Reboot when NewKernel is null => [],
+        Scope.Reboot when !Work.LeavesCluster => [],
         // The node returns with the Pacemaker of the others.
-        _ when NewKernel?.Update is { HasPacemaker: true } =>
+        _ when Work.Update is { HasPacemaker: true } =>
             check.Find(this).Where(issue => issue.Id != Catalogue.FleetOldestAlone.Id),
         _ => check.Find(this),
     };

@@ -10,14 +10,14 @@ public static class RebootChecks
     /// If the node has already run the new kernel, you have started the old one again, maybe because the new one was
     /// bad.
     /// </summary>
-    public static IEnumerable<Issue> CheckFirstTime(KernelChange planned, Run? last, string node)
+    public static IEnumerable<Issue> CheckFirstTime(BootKernel planned, Run? last, string node)
     {
         if (last?.NewestKernel == planned.To)
             yield return Catalogue.RebootAgain.With(node, planned.To, planned.From);
     }
 
     /// <summary>All nodes should start the same kernel, so that the rollout ends with equal nodes.</summary>
-    public static IEnumerable<Issue> CheckSameKernel(KernelChange planned, ClusterView view)
+    public static IEnumerable<Issue> CheckSameKernel(BootKernel planned, ClusterView view)
     {
         // Only a node with the agent publishes its next kernel, and is rebooted.
         var withAgent = view.FindNodesWithAgent();
@@ -39,7 +39,7 @@ public static class RebootChecks
     /// <param name="choice">The patch for the new kernel.</param>
     /// <param name="policy">The agent's parameters.</param>
     /// <param name="node">The node.</param>
-    public static IEnumerable<Issue> CheckPatch(KernelChange planned, PatchChoice choice, Policy policy, string node)
+    public static IEnumerable<Issue> CheckPatch(BootKernel planned, PatchChoice choice, Policy policy, string node)
     {
         var reason = choice switch
         {

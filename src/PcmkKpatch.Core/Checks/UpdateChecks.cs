@@ -58,16 +58,16 @@ public static class UpdateChecks
     /// Days may have passed since the download. The transaction must still install exactly what is missing: dnf would
     /// also go back from a newer version that you have installed since. And a live patch may have closed a CVE since.
     /// </summary>
-    public static Issue? CheckTransaction(IUpdater updater, KernelChange planned, KernelView running, string node)
+    public static Issue? CheckTransaction(IUpdater updater, Work work, KernelView running, string node)
     {
-        if (updater.ReadPrepared(planned.Update!.Id) is not { Problem: null } prepared)
+        if (updater.ReadPrepared(work.Update!.Id) is not { Problem: null } prepared)
             return Catalogue.UpdateLost.With(node);
-        if (planned.To != running.Release && running.InForce != prepared.InForce)
+        if (work.Kernel is { } kernel && kernel != running.Release && running.InForce != prepared.InForce)
         {
-            if (!updater.RateKernel(planned.To, prepared, running, node).IsKnown(out var whyNot, out var unknown))
+            if (!updater.RateKernel(kernel, prepared, running, node).IsKnown(out var whyNot, out var unknown))
                 return Catalogue.UpdateImpossible.With(node, unknown);
             if (whyNot is not null)
-                return Catalogue.UpdateKernel.With(node, planned.To, whyNot);
+                return Catalogue.UpdateKernel.With(node, kernel, whyNot);
         }
 
         if (!updater.Test(prepared).IsKnown(out var tested, out var why))

@@ -37,7 +37,7 @@ public sealed partial class NodeRun
         var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, ports) : [new DueTask()];
         // A rehearsal, and a run that you start by hand, do not need an allowed rollout.
         var isPrivate = token is null && (run.Rehearsal is not null || ports.Host.IsDebugStart);
-        var checks = PreflightOf(run with { NewKernel = null }, kernel) with
+        var checks = PreflightOf(run.With(Work.None), kernel) with
         {
             Token = token,
             NeedsToken = !isPrivate,
@@ -52,14 +52,14 @@ public sealed partial class NodeRun
             return WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported));
         if (LateNodes.Find(asked) is { } late)
             return WaitFor(run, late);
-        var task = run with { NewKernel = chosen.NewKernel };
-        if (Turns.FindNodeAhead(task, token, chosen.Patch, asked.Cluster) is { } ahead)
+        // The gate chooses the patch for the running kernel again.
+        var (work, patch) = (chosen.Work.LeavesCluster ? chosen.Work : Work.None, chosen.Work.PatchAlone);
+        if (Turns.FindNodeAhead(run.With(work), token, patch, asked.Cluster) is { } ahead)
             return WaitForTurnOf(ahead, run);
         // If the DC still sleeps because of the last release, wait for it here, and not with the token.
         var view = ports.Cluster.Read();
-        return WaitWhileMoving(run, view) ?? LetBetterNodeBegin(run, token, chosen.Patch, view) ?? TakeToken(
-            run with { HasPrivateToken = isPrivate, NewKernel = WithPatch(chosen.NewKernel, policy) },
-            token, view, due);
+        return WaitWhileMoving(run, view) ?? LetBetterNodeBegin(run, token, patch, view)
+            ?? TakeToken(run.With(WithPatch(work, policy)) with { HasPrivateToken = isPrivate }, token, view, due);
     }
 
     // An update may have been withdrawn during this step, and no other step follows.
@@ -79,10 +79,10 @@ public sealed partial class NodeRun
 
     // Choose the patch for the new kernel now. With patch=package this asks dnf, which may take minutes and needs the
     // network, so it must not happen while the node is drained.
-    private KernelChange? WithPatch(KernelChange? planned, Policy policy) =>
-        planned is null or { Update.IsByHook: true }
-            ? planned
-            : planned with { Patch = planned.Patch ?? ChoosePatch(policy, planned.To) };
+    private Work WithPatch(Work work, Policy policy) =>
+        work is { Kernel: { } release, IsPredictable: true, Patch: null }
+            ? work.WithPatch(ChoosePatch(policy, release))
+            : work;
 
     // Null if there is none, or if it is unusable.
     private PatchModule? ChoosePatch(Policy policy, string release) =>
@@ -175,7 +175,7 @@ public sealed partial class NodeRun
         // enough space for it later. And if the worker is killed right after it took the token, it knows its run.
         ports.Journal.Write(run with { ResourceBaseline = Baseline.Of(view) });
         // If this node crashes during the load and never comes back, only the token says which patch it was.
-        var build = due.FirstOrDefault(task => task.Patch is not null)?.Patch?.BuildId ?? "";
+        var build = DueWork.FindPatch(due)?.BuildId ?? "";
         return ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, UseOfToken(run), build))
             ? GoToNext(WithTokenTaken(run))
             : StepResult.Wait(run, TimeSpan.Zero, "another node took the token first");

@@ -58,7 +58,7 @@ public sealed partial class NodeRun
         var checks = new Preflight(ports, run.Policy, run.Node, began)
         {
             Cluster = view,
-            Patch = run.Patch,
+            Work = Work.Of(run.Patch),
             Drain = DrainMode.Standby,
         };
         if (checks.Ask(Stage.Standby).Refusal is { } issue)

@@ -20,7 +20,7 @@ public sealed partial class NodeRun
         var isGone = last switch
         {
             null or { Update: not null } => false,
-            { NewKernel: { } planned } => kernel.Release != planned.To,
+            { Work.Kernel: { } release } => kernel.Release != release,
             _ => !kernel.HasInForce(last.Patch!),
         };
         if (isGone)
@@ -28,10 +28,9 @@ public sealed partial class NodeRun
         // Like that of any run, the journal gets its size before the token is taken.
         run = run with { ResourceBaseline = Baseline.Of(ports.Cluster.Read(asksDc: false)) };
         ports.Journal.Write(run);
-        return ParkInService(WithTokenTaken(run) with
+        return ParkInService(WithTokenTaken(run).With(last?.Work ?? Work.None) with
         {
             Rehearsal = null,
-            NewKernel = last?.NewKernel,
             Patch = last?.Patch,
             PatchBaseline = last?.PatchBaseline,
             Verdict = Verdict.Unhealthy,
@@ -44,9 +43,9 @@ public sealed partial class NodeRun
     {
         if (run.Patch is { } patch && ports.Kernel.Read().HasInForce(patch))
             Probation.Start(run);
-        if (run.NewKernel is { DefaultKernel: DefaultKernel.New } planned && planned.To != planned.From
+        if (run.Work.Find<BootKernel>() is { DefaultKernel: DefaultKernel.New } planned && planned.To != planned.From
             && ports.BootLoader.SetDefault(planned.From) is null)
-            run = run with { NewKernel = planned with { DefaultKernel = DefaultKernel.Old } };
+            run = run.With(planned with { DefaultKernel = DefaultKernel.Old });
         return KeepOutOfService(run with { Evacuation = Evacuation.Due, IsStandbyPending = false }, Phase.Parked);
     }
 
@@ -73,7 +72,7 @@ public sealed partial class NodeRun
         var isEarly = Elapsed(run) < s_idleTimeout;
         if (isEarly && (!now.View.IsDcIdle || FleetChecks.CheckOthersAreInService(now.View).Any()))
             return StepResult.Wait(run, s_poll, $"parked: {run.Reason}");
-        var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = now.View, Patch = run.Patch };
+        var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = now.View, Work = Work.Of(run.Patch) };
         if (checks.FindWhyNoEvacuation() is { } issue)
             return PostponeEvacuation(run, issue.ToString());
         run = WithBaselines(run with { Evacuation = Evacuation.Begun }, now.View);

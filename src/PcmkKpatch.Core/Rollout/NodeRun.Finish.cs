@@ -247,9 +247,9 @@ public sealed partial class NodeRun
     {
         var before = ports.Journal.ReadLast()?.NewestKernel;
         // If the old kernel stayed the default, you can make the new one the default to have it tried again.
-        if (!run.HasReachedKernel || run.NewKernel is { DefaultKernel: not DefaultKernel.New })
+        if (!run.HasReachedKernel || run.Work.KeepsOldKernel)
             return before;
-        var kernel = run.NewKernel?.To ?? run.Patch!.Release;
+        var kernel = run.Work.Kernel ?? run.Patch!.Release;
         return before is not null && KernelRelease.IsNewer(before, than: kernel) ? before : kernel;
     }
 
@@ -258,8 +258,8 @@ public sealed partial class NodeRun
         run is { TokenRelease: not TokenRelease.Begun, HasReachedKernel: true } && run.Verdict.Halts();
 
     // The next node will try under load what this run has put on its node.
-    private bool AwaitsTrial(Run run, bool onlyFirst) => TrialSubject.Of(run.NewKernel, run.Patch) is { } wanted
+    private bool AwaitsTrial(Run run, bool onlyFirst) => TrialSubject.Of(run.Work) is { } wanted
         && wanted with { Patch = run.Patch?.Name } is var subject
         && !(onlyFirst && run.Trial is { IsTried: true } trial && trial.Subject.Covers(subject))
-        && new TrialWatch(ports, clock).IsAwaited(subject, run.Policy, run.NewKernel is not null, onlyFirst);
+        && new TrialWatch(ports, clock).IsAwaited(subject, run.Policy, run.Work.LeavesCluster, onlyFirst);
 }

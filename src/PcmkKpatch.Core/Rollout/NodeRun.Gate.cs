@@ -25,7 +25,7 @@ public sealed partial class NodeRun
     private StepResult AskGate(Run run, Token token)
     {
         var kernel = ports.Kernel.Read();
-        var chosen = run.NewKernel is null ? ChoosePatch(run.Policy, kernel.Release) : null;
+        var chosen = run.Work.LeavesCluster ? null : ChoosePatch(run.Policy, kernel.Release);
         if ((FindWhyNoRebootIsDue(run, kernel) ?? FindWhyPatchChanged(run, chosen, token)) is { } why)
             return TryWithoutReboot(run, kernel, why) ?? Fail(run, Verdict.Refused, why);
         // Up to Pacemaker 2.1.5, the DC sleeps now, because the token was changed. The checks use that time. But with
@@ -36,7 +36,7 @@ public sealed partial class NodeRun
             ports.Forecast.Prepare(run.Node);
         run = run with
         {
-            Patch = run is { Rehearsal: null, NewKernel: null } ? chosen : null,
+            Patch = run.Rehearsal is null ? chosen : null,
             FoundInStandby = ports.Cluster.ReadStandby().IsAdministrators,
         };
         // The run needs the node's health after the drain. If it can never be read, the run must end before that.
@@ -105,21 +105,22 @@ public sealed partial class NodeRun
     // If only the reboot is refused, the patch for the running kernel does not wait for it. Null if none can be loaded.
     private StepResult? TryWithoutReboot(Run run, KernelView kernel, string why)
     {
-        if (run.NewKernel is null)
+        if (!run.Work.LeavesCluster)
             return null;
         var due = DueWork.Find(reboot: null, ports.ChoosePatch(run.Policy, kernel.Release), kernel);
-        var checks = PreflightOf(run with { NewKernel = null }, kernel) with { NeedsToken = false };
+        var checks = PreflightOf(run.With(Work.None), kernel) with { NeedsToken = false };
         return DueWork.Choose(due, task => checks.For(task).Ask(Stage.Acquire).Refusal).Chosen is not null
-            ? StepResult.AtOnce(run with { NewKernel = null }) with { Message = $"not rebooted: {why}" }
+            ? StepResult.AtOnce(run.With(Work.None)) with { Message = $"not rebooted: {why}" }
             : null;
     }
 
     // What has changed since the run took the token for a reboot. Null if nothing has, or if it does not reboot.
     private string? FindWhyNoRebootIsDue(Run run, KernelView kernel)
     {
-        if (run.NewKernel is not { } planned)
+        if (!run.Work.LeavesCluster)
             return null;
-        if (planned.Update is null && DueWork.ReadReboot(run.Policy, kernel, ports)?.To != planned.To)
+        if (run.Work.Changes is [BootKernel planned, ..]
+            && DueWork.ReadReboot(run.Policy, kernel, ports)?.To != planned.To)
             return $"{run.Node} does not start {planned.To} next any more";
         return ports.Cluster.ReadStandby().IsAdministrators
             ? $"an administrator put {run.Node} in standby, so it is not rebooted"
@@ -130,7 +131,7 @@ public sealed partial class NodeRun
     // must name the patch that is loaded.
     private static string? FindWhyPatchChanged(Run run, PatchModule? chosen, Token token) => chosen switch
     {
-        _ when run is not { Rehearsal: null, NewKernel: null } => null,
+        _ when run is not { Rehearsal: null, Work.LeavesCluster: false } => null,
         null => "the patch does not exist any more",
         { } patch when patch.IsBuild(token.Build) => null,
         { } patch => $"the patch was replaced by {patch.Name} after the run had taken the token",
@@ -165,20 +166,17 @@ public sealed partial class NodeRun
     {
         var kernel = rehearsal.Kernel;
         var due = DueWork.Read(run.Policy, kernel, ports);
-        var realRun = rehearsal with
-        {
-            IsRehearsal = false,
-            Patch = due.FirstOrDefault(task => task.Patch is not null)?.Patch,
-            NewKernel = due.FirstOrDefault(task => task.NewKernel is not null)?.NewKernel,
-        };
+        var ofPatch = rehearsal with { IsRehearsal = false, Work = Work.Of(DueWork.FindPatch(due)) };
+        var work = due.Select(task => task.Work).FirstOrDefault(work => work.LeavesCluster) ?? Work.None;
+        var realRun = ofPatch with { Work = work };
         List<Issue> issues =
-            [.. warnings, .. realRun.Find(Scope.Patch, Stage.Gate), .. realRun.Find(Scope.Reboot, Stage.Gate)];
+            [.. warnings, .. ofPatch.Find(Scope.Patch, Stage.Gate), .. realRun.Find(Scope.Reboot, Stage.Gate)];
         issues.AddRange(due.Select(task => task.Unusable).OfType<Issue>());
-        if (realRun.NewKernel is { Update.IsByHook: false } planned
-            && UpdateChecks.CheckTransaction(ports.Updater, planned, kernel, run.Node) is { } ofUpdate)
+        if (work.Update is InstallPackages
+            && UpdateChecks.CheckTransaction(ports.Updater, work, kernel, run.Node) is { } ofUpdate)
             issues.Add(ofUpdate);
         // A reboot always drains the node, and gates cannot switch off all of its checks.
-        if (realRun.NewKernel is not null)
+        if (work.LeavesCluster)
             issues = [.. issues.Union(realRun.Find(Scope.Node, Stage.Risk))];
         var levels = realRun.Levels;
         var notes = run.Rehearsal! with

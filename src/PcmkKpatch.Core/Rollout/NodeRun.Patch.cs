@@ -40,7 +40,7 @@ public sealed partial class NodeRun
         ports.Cluster.BumpCibVersion();
         var patches = FindPatchesInForce(ports.Kernel.Read());
         // After a reboot, the node's health is compared with the moment when it was back.
-        var health = run.NewKernel is null ? ports.Health.ReadBaseline() : run.HealthBaseline;
+        var health = run.Work.LeavesCluster ? run.HealthBaseline : ports.Health.ReadBaseline();
         return GoToNext(run with { HealthBaseline = health, PatchBaseline = patches });
     }
 
@@ -94,7 +94,7 @@ public sealed partial class NodeRun
         {
             Cluster = view,
             // When the patch is loaded, the reboot is over.
-            NewKernel = run.Phase is Phase.Leave or Phase.Reboot or Phase.Parked ? run.NewKernel : null,
+            Work = run.Phase == Phase.Load ? Work.Of(run.Patch) : run.Work,
         };
         if (preflight.Ask(Stage.Load).Refusal is { } refusal)
             return refusal;
@@ -242,15 +242,10 @@ public sealed partial class NodeRun
     private static Run Succeed(Run run)
     {
         run = run with { SoakLeft = TimeSpan.Zero };
-        if (run.Update is { SkipsReboot: true })
+        if (run.Work is { Update: not null, Reboots: false })
             return run with { Verdict = Verdict.Maintained, Reason = $"the hook has done its work on {run.Node}" };
-        var updated = run.Update switch
-        {
-            { IsByHook: true } => "has had the hook do its work, ",
-            { } update => $"has updated {update.Describe()}, ",
-            null => "",
-        };
-        var kernel = run.NewKernel is { } change ? $"{run.Node} {updated}runs {change.To}" : "";
+        var updated = run.Update is { } update ? $"{update.DescribeResult()}, " : "";
+        var kernel = run.Work.Kernel is { } release ? $"{run.Node} {updated}runs {release}" : "";
         if (run.Patch is not { } patch)
             return run with { Verdict = Verdict.Rebooted, Reason = kernel };
         var separator = kernel.Length > 0 ? ", and " : "";
@@ -296,7 +291,7 @@ public sealed partial class NodeRun
     private StepResult LeaveUnsafeKernel(Run run)
     {
         // A reboot removes the patch. It only helps against the new kernel itself if the old one starts then.
-        var doesRebootHelp = run.Patch is not null || run.NewKernel is { DefaultKernel: DefaultKernel.Old };
+        var doesRebootHelp = run.Patch is not null || run.Work.Find<BootKernel>()?.DefaultKernel == DefaultKernel.Old;
         var mayReboot = run.Policy.Rollback == Rollback.Reboot && doesRebootHelp;
         return KeepOutOfService(run, mayReboot ? Phase.Rollback : Phase.Parked);
     }

@@ -40,7 +40,7 @@ public sealed partial class NodeRun
         new(Phase.Drained, (on, run) => on.CallDrained(run))
         {
             // On request, phase update makes this call.
-            IsSkipped = run => run.Hook is null || run.Update is { IsByHook: true },
+            IsSkipped = run => run.Hook is null || run.Update is RunHook,
             Limit = (_, run) => run.Policy.DrainTimeout,
             IsPublishedAtOnce = true,
         },
@@ -60,14 +60,14 @@ public sealed partial class NodeRun
         new(Phase.Reboot, (on, run) =>
             run.Update is null ? on.TryUnlessEnded(run, on.Reboot) : on.RebootAfterUpdate(run))
         {
-            IsSkipped = run => run.NewKernel is null or { Update.SkipsReboot: true },
-            Limit = (_, run) => TimeLeftToDrain(run) + (run.NewKernel!.IsRebootRequested ? s_rebootTimeout : s_minute),
+            IsSkipped = run => !run.Work.Reboots,
+            Limit = (_, run) => TimeLeftToDrain(run) + (run.Work.IsRebootRequested ? s_rebootTimeout : s_minute),
             IfOverdue = (on, run, overdue) => on.EndReboot(run, overdue.Reason),
             IsPublishedAtOnce = true,
         },
         new(Phase.Rejoin, (on, run) => on.Rejoin(run))
         {
-            IsSkipped = run => run.NewKernel is null,
+            IsSkipped = run => !run.Work.LeavesCluster,
             Limit = (_, run) => run.Policy.ConfirmTimeout,
             IfOverdue = FailAs(Verdict.RebootFailed),
             IsPublishedAtOnce = true,

@@ -14,8 +14,8 @@ public sealed partial class NodeRun
                 : StepResult.Wait(run, s_poll, issue.Why);
         }
 
-        var planned = run.NewKernel!;
-        if (!planned.IsRebootRequested)
+        var planned = run.Work.Find<BootKernel>()!;
+        if (!planned.IsRequested)
             return PrepareReboot(run, planned, kernel);
         if (IsOverdue(run))
             return EndReboot(run, $"{run.Node} did not reboot within {Seconds(s_rebootTimeout)}");
@@ -27,11 +27,11 @@ public sealed partial class NodeRun
 
     private StepResult RequestReboot(Run run)
     {
-        var planned = run.NewKernel!;
+        var planned = run.Work.Find<BootKernel>()!;
         // If the boot loader cannot try a kernel once, the new one is the default already. Ask twice, because the first
         // call may fail after it has made the change.
         if (planned.DefaultKernel == DefaultKernel.Old && !TryOnce(planned) && !TryOnce(planned))
-            return StepResult.AtOnce(run with { NewKernel = planned with { DefaultKernel = DefaultKernel.New } });
+            return StepResult.AtOnce(run.With(planned with { DefaultKernel = DefaultKernel.New }));
         // The reboot is orderly: the cluster software stops first, so nobody fences the node.
         ports.Host.Reboot();
         return StepResult.Wait(run, s_minute, $"rebooting {run.Node} into {planned.To}");
@@ -49,37 +49,37 @@ public sealed partial class NodeRun
         var whileAway = run.Phase is Phase.Leave or Phase.Parked ? TokenUse.Update : TokenUse.Reboot;
         var use = isRebooting ? whileAway : TokenUse.Run;
         // Nothing is loaded before the reboot.
-        var build = isRebooting ? "" : run.NewKernel?.Patch?.BuildId ?? "";
+        var build = isRebooting ? "" : run.Work.Patch?.BuildId ?? "";
         var absence = isRebooting ? FindLongestAbsence(run, use) : null;
         _ = ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, use, build, absence));
         return false;
     }
 
     private TimeSpan? FindLongestAbsence(Run run, TokenUse use) =>
-        Absence.FindLongest(ports.Trials.ReadHistories(), run.Node, isUpdate: use == TokenUse.Update)
+        Absence.FindLongest(ports.Trials.ReadHistories(), run.Node, use == TokenUse.Update ? run.Work : null)
         ?? (ports.Host.ReadClusterStart([], mayBeOld: true).Delay is { Ticks: > 0 } delay
             ? Policy.UsualAbsence + delay
             : null);
 
-    private StepResult PrepareReboot(Run run, KernelChange planned, KernelView kernel)
+    private StepResult PrepareReboot(Run run, BootKernel planned, KernelView kernel)
     {
         if (FindWhyNoRebootIsDue(run, kernel) is { } why)
             return Fail(run, Verdict.Refused, why);
-        return StepResult.AtOnce(run with { NewKernel = WithRebootRequested(planned) });
+        return StepResult.AtOnce(run.With(WithRebootRequested(planned)));
     }
 
     // Journal this before the boot loader is changed, and before the request, which soon stops the worker.
-    private static KernelChange WithRebootRequested(KernelChange planned) => planned with
+    private static BootKernel WithRebootRequested(BootKernel planned) => planned with
     {
         DefaultKernel = planned.To == planned.From ? DefaultKernel.New : DefaultKernel.Old,
-        IsRebootRequested = true,
+        IsRequested = true,
     };
 
-    private bool TryOnce(KernelChange planned) =>
+    private bool TryOnce(BootKernel planned) =>
         ports.BootLoader.TryOnce(planned.To, afterwards: planned.From) is null;
 
     // After the request, the node may still go down at any time. So it does not return to service by itself.
-    private StepResult EndReboot(Run run, string reason) => run.NewKernel!.IsRebootRequested
+    private StepResult EndReboot(Run run, string reason) => run.Work.IsRebootRequested
         ? LeaveParked(run with { Verdict = Verdict.RebootFailed, Reason = reason })
         : Fail(run, Verdict.Refused, reason);
 
@@ -90,8 +90,8 @@ public sealed partial class NodeRun
         if (run.Update is { IsAway: true })
             return StartCluster(run);
         var kernel = ports.Kernel.Read();
-        var planned = run.NewKernel!;
-        if (kernel.Release != planned.To)
+        var release = run.Work.Kernel;
+        if (kernel.Release != release)
             return Fail(run, Verdict.RebootFailed, DescribeOtherKernel(run, kernel));
         if (run.Update is { IsRebooted: false } update)
             return StepResult.AtOnce(run.With(update with { IsRebooted = true }));
@@ -100,21 +100,21 @@ public sealed partial class NodeRun
         if (!view.QuorumByMembership || view.Local is not { Online: true, Pending: false })
         {
             return IsOverdue(run)
-                ? Fail(run, Verdict.RebootFailed, $"{run.Node} runs {planned.To}, but has not joined the cluster")
+                ? Fail(run, Verdict.RebootFailed, $"{run.Node} runs {release}, but has not joined the cluster")
                 : StepResult.Wait(run, s_poll, $"waiting until {run.Node} has joined the cluster");
         }
 
         if ((Stops.FindInAnyPhase(run) ?? Stops.FindEndOfStandby(run, view)) is { } end)
             return Fail(run, end);
         if (!SetRebootToken(run, isRebooting: false))
-            return StepResult.Wait(run, s_readBack, $"{run.Node} is back with {planned.To}");
+            return StepResult.Wait(run, s_readBack, $"{run.Node} is back with {release}");
         // Services may need a while after the boot.
         if (Watch.RunProgram(run) is { } problem
             && Stops.FindNeeded(run, view) is not { Count: > 0 })
         {
             return IsOverdue(run)
                 ? Fail(run, Verdict.Unhealthy, $"unhealthy after the reboot: {problem.Why}")
-                : StepResult.Wait(run, s_idlePoll, $"{run.Node} runs {planned.To}, but {problem.Why}");
+                : StepResult.Wait(run, s_idlePoll, $"{run.Node} runs {release}, but {problem.Why}");
         }
 
         return ContinueWithNewKernel(run, kernel, view);
@@ -122,17 +122,16 @@ public sealed partial class NodeRun
 
     private static string DescribeOtherKernel(Run run, KernelView kernel)
     {
-        var planned = run.NewKernel!;
-        var remedy = planned is { DefaultKernel: DefaultKernel.Old, Update: null }
+        var remedy = run.Work.Changes is [BootKernel { DefaultKernel: DefaultKernel.Old }, ..]
             ? ". Find out why, and make the new one the default to try it again"
             : "";
-        return $"{run.Node} started {kernel.Release} instead of {planned.To}{remedy}";
+        return $"{run.Node} started {kernel.Release} instead of {run.Work.Kernel}{remedy}";
     }
 
     private StepResult ContinueWithNewKernel(Run run, KernelView kernel, ClusterView view)
     {
         var obstacle = FindWhyNoPatchIsLoaded(run, kernel, view);
-        var patch = obstacle is null ? run.NewKernel!.Patch : null;
+        var patch = obstacle is null ? run.Work.Patch : null;
         // The load may crash the node. When a kernel has started for the first time, kdump builds an initramfs for it.
         if (patch is not null && !IsOverdue(run) && ports.Host.IsKdumpStarting())
             return StepResult.Wait(run, s_idlePoll, $"{run.Node} runs {kernel.Release}, but kdump is not ready yet");
@@ -149,7 +148,7 @@ public sealed partial class NodeRun
                 Taint = before?.Taint ?? kernel.Taint,
             },
         });
-        return obstacle is null || run.Update is { IsByHook: true }
+        return obstacle is null || !run.Work.IsPredictable
             ? next
             : next with { Message = $"this run loads no patch: {obstacle}" };
     }
@@ -157,13 +156,13 @@ public sealed partial class NodeRun
     // Null if the patch can be loaded now. Otherwise the node returns without it.
     private string? FindWhyNoPatchIsLoaded(Run run, KernelView kernel, ClusterView view)
     {
-        if (run.NewKernel!.Patch is not { } patch)
+        if (run.Work.Patch is not { } patch)
             return $"no usable patch for {kernel.Release} was found before the reboot";
         if (PatchStates.Check(new PatchChoice.Found(patch), kernel) == PatchState.NewerInForce)
             return $"a newer patch than {patch.Name} is in force";
         if (Stops.FindReasonToReturn(run, view) is { } end)
             return end.Reason;
-        var preflight = PreflightOf(run with { Patch = patch, NewKernel = null }, kernel) with { Cluster = view };
+        var preflight = PreflightOf(run.With(Work.Of(patch)), kernel) with { Cluster = view };
         var levels = preflight.Levels;
         var issues = preflight.Find(Scope.Patch, Stage.Gate);
         return issues.FirstOrDefault(issue => levels.LevelOf(issue) == GateLevel.Refuse)?.ToString();
@@ -175,7 +174,7 @@ public sealed partial class NodeRun
     /// <returns>Null if there is nothing to change.</returns>
     public StepResult? ChooseDefaultKernel(Run run)
     {
-        if (run.NewKernel is not { IsRebootRequested: true } planned)
+        if (run.Work.Find<BootKernel>() is not { IsRequested: true } planned)
             return null;
         var isOldDefault = planned.DefaultKernel == DefaultKernel.Old;
         var hasFailed = run.HasMissingResources || run.Verdict
@@ -192,16 +191,15 @@ public sealed partial class NodeRun
         if (run.HasReachedKernel || ports.Kernel.Read().Release != planned.To)
             return SetDefaultKernel(run, planned, DefaultKernel.New);
         // The new kernel was not checked, so it does not become the default.
-        return StepResult.AtOnce(run with
+        return StepResult.AtOnce(run.With(planned with { DefaultKernel = DefaultKernel.StaysOld }) with
         {
-            NewKernel = planned with { DefaultKernel = DefaultKernel.StaysOld },
             Reason = $"{run.Reason}. {run.Node} runs {planned.To}, but will start {planned.From} at its next boot",
         });
     }
 
-    private StepResult SetDefaultKernel(Run run, KernelChange planned, DefaultKernel choice)
+    private StepResult SetDefaultKernel(Run run, BootKernel planned, DefaultKernel choice)
     {
-        var done = run with { NewKernel = planned with { DefaultKernel = choice } };
+        var done = run.With(planned with { DefaultKernel = choice });
         // Meanwhile an even newer kernel may have been installed, or you chose another one.
         if (ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _)
             && next != planned.From && next != planned.To)

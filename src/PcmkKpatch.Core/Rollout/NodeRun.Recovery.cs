@@ -46,7 +46,7 @@ public sealed partial class NodeRun
 
     private static BootCause FindBootCause(Run run) => run switch
     {
-        { Phase: Phase.Reboot, NewKernel.IsRebootRequested: true } => BootCause.PlannedReboot,
+        { Phase: Phase.Reboot, Work.IsRebootRequested: true } => BootCause.PlannedReboot,
         // The node did not reboot in time, so the run was parked, and you have rebooted the node since.
         { Phase: Phase.Parked or Phase.Join, Verdict: Verdict.RebootFailed } => BootCause.PlannedReboot,
         // The node could not join the cluster, so you have rebooted it to get the old kernel back.
@@ -71,8 +71,8 @@ public sealed partial class NodeRun
     private StepResult ReturnAfterRollback(Run run)
     {
         // The new kernel itself may be the cause, and it has started again.
-        if (run is { Verdict: Verdict.Unhealthy, NewKernel: { } planned } && ports.Kernel.Read().Release == planned.To)
-            return LeaveParked(run with { Reason = $"{run.Reason}; rebooted, but it started {planned.To} again" });
+        if (run is { Verdict: Verdict.Unhealthy, Work.Kernel: { } release } && ports.Kernel.Read().Release == release)
+            return LeaveParked(run with { Reason = $"{run.Reason}; rebooted, but it started {release} again" });
         return ReturnToService(run with { Reason = $"{run.Reason}; rebooted without the patch" });
     }
 
@@ -99,7 +99,7 @@ public sealed partial class NodeRun
             ports.Host.ClearAbort();
         // If no patch can be the cause, it may be the new kernel, which has started again.
         var isParked = cause == BootCause.Crash && quarantined is null && run.Phase.IsOutOfService()
-            && run.NewKernel is { IsRebootRequested: true } planned && ports.Kernel.Read().Release == planned.To;
+            && run.Work.IsRebootRequested && ports.Kernel.Read().Release == run.Work.Kernel;
         run = run with { Verdict = verdict, Reason = reason };
         return isParked ? LeaveParked(run) : ReturnToService(run);
     }
@@ -113,7 +113,7 @@ public sealed partial class NodeRun
         // What a successful run has reported is not true any more.
         if (run.Reason.Length > 0 && !run.Verdict.IsSuccess())
             reason += $" ({run.Reason})";
-        return run.NewKernel is { IsRebootRequested: true }
+        return run.Work.IsRebootRequested
             ? $"{reason}. {run.Node} runs {ports.Kernel.Read().Release} again"
             : reason;
     }

@@ -26,7 +26,8 @@ public sealed partial class NodeRun
         // You do not want a newer kernel that was installed meanwhile to start now. If the boot loader cannot start the
         // running one again, a reboot is still better than this kernel.
         var running = ports.Kernel.Read().Release;
-        if (run.NewKernel is null && ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _) && next != running)
+        if (!run.Work.LeavesCluster
+            && ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _) && next != running)
             _ = ports.BootLoader.TryOnce(running, afterwards: null);
         // The reboot is orderly: the cluster software stops first, so nobody fences the node. The patch was not
         // persisted yet, so it is gone afterwards.
@@ -72,7 +73,7 @@ public sealed partial class NodeRun
     {
         var issues = RebootSafety.CheckRollback(ports, view, run.Node, run.Policy, run.Drain);
         // Laws 4 and 16: a node that was not drained still has its volumes, and may run a primary.
-        var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = view, Patch = run.Patch };
+        var checks = new Preflight(ports, run.Policy, run.Node, Now) { Cluster = view, Work = Work.Of(run.Patch) };
         if (run.Drain == DrainMode.None && checks.Ask(Stage.Standby).Refusal is { } refusal)
             issues = issues.Append(refusal);
         return issues.OrderBy(MayPass).FirstOrDefault() is { } issue ? WaitOrPark(run, issue) : null;

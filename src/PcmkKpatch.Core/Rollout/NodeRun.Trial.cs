@@ -31,15 +31,15 @@ public sealed partial class NodeRun
     // Returns the trial of the run itself, unless another one is needed now.
     private Trial? PlanTrial(Run run, ClusterView view, Func<bool> willMove)
     {
-        if (run.Rehearsal is not null || run.IsByHand || TrialSubject.Of(run.NewKernel, run.Patch) is not { } wanted)
+        if (run.Rehearsal is not null || run.IsByHand || TrialSubject.Of(run.Work) is not { } wanted)
             return null;
         var planner = new TrialPlanner(view, ports.Trials.ReadHistories());
         var passed = run.Trial is { Step: TrialStep.Passed } ? run.Trial : null;
-        if (planner.FindSubject(run.Node, wanted, run.NewKernel is not null) is not { } subject)
+        if (planner.FindSubject(run.Node, wanted, run.Work.LeavesCluster) is not { } subject)
             return passed;
         passed = passed?.Subject == subject ? passed : null;
         var nodes = planner.FindPatched(run.Node, subject);
-        var hasTrials = run.Policy.HasTrials(run.NewKernel is not null);
+        var hasTrials = run.Policy.HasTrials(run.Work.LeavesCluster);
         var load = new ServiceLoad(view, nodes).List();
         var isUntried = hasTrials && load.Except(passed?.Services ?? []).Any() && !planner.HasPassed(subject, load);
         var isDrained = hasTrials && willMove();
@@ -190,7 +190,7 @@ public sealed partial class NodeRun
             || run.Policy.Probation == TimeSpan.Zero
             || StopReasons.FindCrashed(run, trial, ports.Cluster.Read(asksDc: false)) is not { } crashed)
             return;
-        var build = (run.NewKernel?.Patch ?? run.Patch)!.BuildId;
+        var build = run.Work.Patch!.BuildId;
         ports.Holds.Quarantine(new Quarantine(crashed.Node, crashed.Boot, name, build, Now.Wall));
     }
 }

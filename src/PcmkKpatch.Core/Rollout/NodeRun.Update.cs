@@ -13,11 +13,11 @@ public sealed partial class NodeRun
     // Null if the gate may continue.
     private StepResult? TestUpdate(Run run)
     {
-        if (run.Update is not { IsTested: false } update)
-            return null;
-        if (update.IsByHook)
+        if (run.Update is RunHook)
             return UpdateChecks.CheckHook(run.Policy, run.Node) is { } unset ? Refuse(run, unset) : null;
-        var issue = UpdateChecks.CheckTransaction(ports.Updater, run.NewKernel!, ports.Kernel.Read(), run.Node);
+        if (run.Update is not InstallPackages { IsTested: false } update)
+            return null;
+        var issue = UpdateChecks.CheckTransaction(ports.Updater, run.Work, ports.Kernel.Read(), run.Node);
         return issue is null ? GoTo(run.With(update with { IsTested = true }), Phase.Gate) : Refuse(run, issue);
     }
 
@@ -56,7 +56,7 @@ public sealed partial class NodeRun
     private StepResult InstallUpdate(Run run)
     {
         var attempt = $"{run.Id}-{run.Update!.Repairs}";
-        var hook = run.Update.IsByHook ? HookCall.Of(run, Phase.Drained) : null;
+        var hook = run.Update is RunHook ? HookCall.Of(run, Phase.Drained) : null;
         var transaction = ports.Updater.ReadTransaction(attempt, hook);
         var progress = DescribeWork(run);
         return transaction.State switch
@@ -69,7 +69,7 @@ public sealed partial class NodeRun
             TransactionState.Running => StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy(
                 $"{progress} takes more than an hour", "see what it waits for: systemctl status pcmk-kpatch-update")),
             TransactionState.Interrupted => RepairOnce(run) ?? LeaveIncomplete(run, "the transaction was interrupted"),
-            TransactionState.Ended when run.Update.IsByHook => EndWorkOfHook(run, transaction.Error),
+            TransactionState.Ended when run.Update is RunHook => EndWorkOfHook(run, transaction.Error),
             TransactionState.Ended => VerifyUpdate(run, transaction.Error),
         };
     }
@@ -84,25 +84,24 @@ public sealed partial class NodeRun
         }
 
         var isRepair = run.Update!.Repairs > 0 || ports.Updater.NeedsRepair(run.Update.Id);
-        if (run.Update.IsByHook)
+        if (run.Update is RunHook)
             ports.Updater.StartHook(attempt, HookCall.Of(run, Phase.Drained));
         else
             ports.Updater.StartTransaction(attempt, ReadPrepared(run), isRepair);
         return StepResult.Wait(run, s_poll, DescribeWork(run));
     }
 
-    private static string DescribeWork(Run run) => run.Update!.IsByHook
-        ? $"calling {HookCall.Of(run, Phase.Drained)}"
-        : $"installing {run.Update.Describe()}";
+    private static string DescribeWork(Run run) => run.Update is InstallPackages packages
+        ? $"installing {packages.Describe()}"
+        : $"calling {HookCall.Of(run, Phase.Drained)}";
 
     // Nothing tells what a hook that has failed has left behind.
     private StepResult EndWorkOfHook(Run run, string? error)
     {
         if (error is not null)
             return LeaveIncomplete(run, $"the hook {HookCall.Of(run, Phase.Drained)} has failed: {error}");
-        var planned = run.NewKernel!;
-        var next = run.Update!.SkipsReboot ? null : ports.BootLoader.ReadNextKernel().OrNull();
-        return ContinueUpdated(run with { NewKernel = planned with { To = next ?? planned.From } });
+        var hook = run.Work.Find<RunHook>()!;
+        return ContinueUpdated(run.With(hook with { Expected = hook.Running }));
     }
 
     private PreparedUpdate ReadPrepared(Run run) => ports.Updater.ReadPrepared(run.Update!.Id)
@@ -147,11 +146,13 @@ public sealed partial class NodeRun
     private StepResult ContinueUpdated(Run run)
     {
         run = run.With(run.Update! with { IsInstalled = true });
-        if (run.Update!.SkipsReboot)
+        if (run.Work.Find<BootKernel>() is not { } planned)
             return GoToNext(run);
-        return (PrepareBootLoader(run.NewKernel!) ?? FindWhyNoReturn(run)) is { } failure
-            ? ParkAfterUpdate(run, failure)
-            : GoToNext(run with { NewKernel = WithRebootRequested(run.NewKernel!) });
+        if (!run.Work.IsPredictable)
+            planned = planned with { To = ports.BootLoader.ReadNextKernel().OrNull() ?? planned.From };
+        return (PrepareBootLoader(planned) ?? FindWhyNoReturn(run)) is { } failure
+            ? ParkAfterUpdate(run.With(planned), failure)
+            : GoToNext(run.With(WithRebootRequested(planned)));
     }
 
     private StepResult ParkAfterUpdate(Run run, string failure)
@@ -161,7 +162,7 @@ public sealed partial class NodeRun
     }
 
     // The kernel that was installed last has become the default, and it may be another one. Null if all is well.
-    private string? PrepareBootLoader(KernelChange planned)
+    private string? PrepareBootLoader(BootKernel planned)
     {
         var isKnown = ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _);
         // Not every machine has a boot loader that we know. Phase rejoin checks the kernel anyway.
@@ -180,8 +181,8 @@ public sealed partial class NodeRun
     // The new kernel may have no initramfs. If this fails, the old one can still be chosen at the console.
     private void KeepOldKernel(Run run)
     {
-        if (!run.Update!.SkipsReboot)
-            _ = ports.BootLoader.SetDefault(run.NewKernel!.From);
+        if (run.Work.Find<BootKernel>() is { } planned)
+            _ = ports.BootLoader.SetDefault(planned.From);
     }
 
     // The reboot has nothing to check any more, unless you have started the cluster since.

@@ -183,8 +183,7 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private Preflight PreflightOf(Run run, KernelView kernel) => new(ports, run.Policy, run.Node, Now)
     {
         Kernel = kernel,
-        Patch = run.Patch,
-        NewKernel = run.NewKernel,
+        Work = run.Work,
         IsRehearsal = run.Rehearsal is not null,
         Drain = run.Drain,
         HasHadTrial = run.Trial?.Step == TrialStep.Passed,

@@ -35,7 +35,7 @@ public sealed class PatchKeeper(NodePorts ports)
     /// <returns>False if the file of its patch is gone, or is another build now.</returns>
     public bool PrepareRun(Run run, KernelView kernel)
     {
-        var patch = run.NewKernel?.Patch ?? run.Patch;
+        var patch = run.Work.Patch;
         // A package is only installed on the drained node.
         if (patch is { Package: null } && !ports.Copies.Keep(patch))
             return false;

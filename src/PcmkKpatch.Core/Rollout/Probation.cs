@@ -32,7 +32,7 @@ public sealed class Probation(IProbationStore store, IBootStore boot, IKernel ke
     {
         // The node may have crashed during this run's reboot, with an earlier patch on probation. If the disk was full
         // then, its file is still there, and must not be lost.
-        if (run.NewKernel is not null && store.Read() is { } earlier && earlier.Boot != run.Boot)
+        if (run.Work.LeavesCluster && store.Read() is { } earlier && earlier.Boot != run.Boot)
             Quarantine(earlier, mayFail: false);
         store.Start(new PatchProbation(run.Boot, run.Patch!.Name, run.Patch.BuildId));
     }

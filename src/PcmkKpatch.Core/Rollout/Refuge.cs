@@ -12,7 +12,7 @@ internal static class Refuge
         Run run, ClusterView view, ITrials trials)
     {
         var isLeaving = run.Evacuation != Evacuation.None;
-        var subject = isLeaving ? TrialSubject.Of(run.NewKernel, run.Patch) : run.Trial!.Subject;
+        var subject = isLeaving ? TrialSubject.Of(run.Work) : run.Trial!.Subject;
         if (subject is null)
             return ([], []);
         var changed = new TrialPlanner(view, trials.ReadHistories()).FindPatched(run.Node, subject);

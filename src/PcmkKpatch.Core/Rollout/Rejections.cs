@@ -13,7 +13,7 @@ internal sealed class Rejections(NodePorts ports, Func<Moment> clock)
             || ports.Candidates.ReadApproved(path).OrNull() is not { Rejected.Count: > 0 } file)
             return [];
         var builds = ports.Kernel.Read().Patches.Where(patch => patch.InForce).Select(patch => patch.BuildId)
-            .Append((run.Patch ?? run.NewKernel?.Patch)?.BuildId).ToList();
+            .Append(run.Work.Patch?.BuildId).ToList();
         List<Quarantine> wanted =
         [
             .. file.Rejected.Where(patch => builds.Contains(patch.Build))

@@ -108,7 +108,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         var run = new NodeRun(ports, clock);
         var isKernelUntouched = before is { Phase: Phase.Standby or Phase.Drain or Phase.Trial or Phase.Install }
             or { Phase: Phase.Drained }
-            or { Phase: Phase.Reboot, NewKernel.IsRebootRequested: false }
+            or { Phase: Phase.Reboot, Work.IsRebootRequested: false }
             or { Phase: Phase.Leave, Update.IsAway: false };
         var isReturning = step.Run!.Phase is Phase.BeforeReturn or Phase.Unstandby;
         if (isKernelUntouched && !isReturning && run.EndIfOverdue(before, failure) is { } end)

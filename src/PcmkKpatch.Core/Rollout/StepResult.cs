@@ -174,16 +174,8 @@ public static class StepNotices
         return (run.Phase == Phase.Parked ? Event.NodeParked : Event.ActionRequired, step.Message);
     }
 
-    private static string DescribeTask(Run run)
-    {
-        if (run.Rehearsal is not null)
-            return "the rehearsal begins";
-        if (run.Update is { IsByHook: true } request)
-            return $"the run begins: the hook{(request.SkipsReboot ? "" : ", and a reboot")}";
-        if (run.Update is { } update)
-            return $"the run begins: update {update.Describe()}, and reboot into {run.NewKernel!.To}";
-        return $"the run begins: {(run.NewKernel is { } kernel ? $"reboot into {kernel.To}" : run.Patch!.Name)}";
-    }
+    private static string DescribeTask(Run run) =>
+        run.Rehearsal is null ? $"the run begins: {run.Work.Describe()}" : "the rehearsal begins";
 
     private static Event FindEnd(Run run, StepResult step)
     {

@@ -135,12 +135,12 @@ internal sealed class StopReasons(
 
     // Once the node has changed, its health decides. And a reboot that was requested cannot be taken back.
     private Ending? FindQuarantine(Run run) =>
-        run is { Evacuation: Evacuation.None, Rehearsal: null, NewKernel: not { IsRebootRequested: true } }
-        && (run.Patch ?? run.NewKernel?.Patch) is { } patch && holds.ReadLastKnownQuarantines().Contains(patch.BuildId)
+        run is { Evacuation: Evacuation.None, Rehearsal: null, Work.IsRebootRequested: false }
+        && run.Work.Patch is { } patch && holds.ReadLastKnownQuarantines().Contains(patch.BuildId)
             ? new Ending(Verdict.Refused, $"{patch.Name} has been quarantined")
             : null;
 
-    private bool IsStillRequested(PackageUpdate update) =>
+    private bool IsStillRequested(UpdateChange update) =>
         updates.Read() is { IsAgreed: true } now && now.Id == update.Id;
 
     private Ending? FindStopOfAgent() => host.ReadPolicy() is null ? Ending.AgentStopped : null;

@@ -43,7 +43,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
     {
         // A hook may give each node another kernel, and the next node must try this one under load (law 12).
         if (HasUpdated(last, request))
-            return (request with { Kernel = last!.NewKernel!.To }).WithDone(Node);
+            return (request with { Kernel = last!.Work.Kernel! }).WithDone(Node);
         if (request.IsByHook)
             return request;
         if (ports.Updater.ReadPrepared(request.Id) is not { Problem: null } prepared)
@@ -54,7 +54,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
 
     // If the node has gone back to its old kernel, it tries again after you have resumed the rollout.
     private bool HasUpdated(Run? run, UpdateRequest request) => run?.Update is { IsRebooted: true } update
-        && update.Id == request.Id && ports.Kernel.Read().Release == run.NewKernel!.To;
+        && update.Id == request.Id && ports.Kernel.Read().Release == run.Work.Kernel;
 
     private UpdateRequest Prepare(UpdateRequest request, Policy policy)
     {

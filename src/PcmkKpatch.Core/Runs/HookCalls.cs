@@ -33,21 +33,12 @@ public sealed record HookCall(string Program, string Argument, IReadOnlyDictiona
         {
             ["PCMK_KPATCH_NODE"] = run.Node,
             ["PCMK_KPATCH_RUN"] = run.Id,
-            ["PCMK_KPATCH_TASK"] = DescribeTask(run),
-            ["PCMK_KPATCH_PATCH"] = (run.Patch ?? run.NewKernel?.Patch)?.Name ?? "",
+            ["PCMK_KPATCH_TASK"] = run.Rehearsal is null ? run.Work.Word : "rehearsal",
+            ["PCMK_KPATCH_PATCH"] = run.Work.Patch?.Name ?? "",
             ["PCMK_KPATCH_VERDICT"] = run.Verdict.Word(),
         });
 
     public override string ToString() => $"{Program} {Argument}";
-
-    private static string DescribeTask(Run run) => run switch
-    {
-        { Rehearsal: not null } => "rehearsal",
-        { Update.IsByHook: true } => "request",
-        { Update: not null } => "update",
-        { NewKernel: not null } => "reboot",
-        _ => "patch",
-    };
 }
 
 /// <summary>How a call has ended.</summary>

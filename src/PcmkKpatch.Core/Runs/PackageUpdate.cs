@@ -64,57 +64,11 @@ public sealed record PreparedUpdate(string Id)
     /// <summary>Why this node cannot take part. Null if it can.</summary>
     public string? Problem { get; init; }
 
+    public static string Count(int packages) => packages == 1 ? "1 package" : $"{packages} packages";
+
     /// <summary>The packages whose files it needs.</summary>
     public IReadOnlyList<InstalledPackage> ListArriving() =>
         [.. Changes.Select(change => change.New).OfType<InstalledPackage>()];
-}
-
-/// <summary>
-/// The packages that a run installs before its reboot, and how far it is. The list itself is not in the journal,
-/// because each step reads that, and it may have thousands of lines.
-/// </summary>
-/// <param name="Id">The id of the request.</param>
-/// <param name="Packages">How many packages change.</param>
-/// <param name="HasPacemaker">Pacemaker is among them.</param>
-public sealed record PackageUpdate(string Id, int Packages, bool HasPacemaker)
-{
-    /// <summary>Your hook does the work, instead of dnf.</summary>
-    public bool IsByHook { get; init; }
-
-    /// <summary>The cluster is started again without a reboot.</summary>
-    public bool SkipsReboot { get; init; }
-
-    /// <summary>The run has tested the transaction again, with the token.</summary>
-    public bool IsTested { get; init; }
-
-    /// <summary>The run has stopped the cluster on its node, or was about to, and has not started it again.</summary>
-    public bool IsAway { get; init; }
-
-    /// <summary>How often the transaction was repeated: once by the run itself, and then on your request.</summary>
-    public int Repairs { get; init; }
-
-    /// <summary>The RPM database has all packages, or the hook has succeeded.</summary>
-    public bool IsInstalled { get; init; }
-
-    /// <summary>The node has booted with them, into the planned kernel, or need not boot.</summary>
-    public bool IsRebooted { get; init; }
-
-    /// <summary>The run has failed, and its node must stay in standby when it has joined again.</summary>
-    public bool MustPark { get; init; }
-
-    public static PackageUpdate Of(PreparedUpdate prepared) => new(
-        prepared.Id, prepared.Changes.Count, HasPacemaker: prepared.Changes.Any(change => change.Name == "pacemaker"));
-
-    /// <summary>The hook may well update Pacemaker.</summary>
-    public static PackageUpdate OfHook(UpdateRequest request) => new(request.Id, Packages: 0, HasPacemaker: true)
-    {
-        IsByHook = true,
-        SkipsReboot = request.Kind == UpdateKind.Hook,
-    };
-
-    public static string Count(int packages) => packages == 1 ? "1 package" : $"{packages} packages";
-
-    public string Describe() => Count(Packages);
 }
 
 /// <summary>How far dnf is with one attempt to install the packages.</summary>

@@ -27,17 +27,16 @@ public sealed record RolloutEstimate(TimeSpan OfOne, TimeSpan OfAll, EstimateSou
     /// <param name="order">The nodes that take part.</param>
     /// <param name="histories">The last runs of all nodes.</param>
     /// <param name="policy">The agent's parameters.</param>
-    /// <param name="withReboot">The runs reboot their nodes.</param>
+    /// <param name="next">What the runs do.</param>
     public static RolloutEstimate Of(
-        ClusterView view, IReadOnlyList<string> order, IReadOnlyList<NodeHistory> histories, Policy policy,
-        bool withReboot)
+        ClusterView view, IReadOnlyList<string> order, IReadOnlyList<NodeHistory> histories, Policy policy, Work next)
     {
-        var reboot = withReboot ? s_usualReboot : TimeSpan.Zero;
+        var reboot = next.LeavesCluster ? s_usualReboot : TimeSpan.Zero;
         var known = new Dictionary<string, (TimeSpan Time, EstimateSource Source)>(StringComparer.Ordinal);
         foreach (var node in view.Nodes)
         {
             var runs = histories.Where(history => history.Node == node.Name).SelectMany(history => history.Runs);
-            if (FindWork(runs, policy, withReboot) is { } ofRun)
+            if (FindTime(runs, policy, next) is { } ofRun)
                 known[node.Name] = (ofRun, EstimateSource.Run);
             else if (RehearsalOutcome.On(node) is { IsGood: true, Drain: var drain })
                 known[node.Name] = (TimeOf(drain) + s_overhead + reboot, EstimateSource.Rehearsal);
@@ -58,12 +57,10 @@ public sealed record RolloutEstimate(TimeSpan OfOne, TimeSpan OfAll, EstimateSou
         (drain.DrainTime ?? TimeSpan.Zero) + (drain.ReturnTime ?? TimeSpan.Zero);
 
     // The last good run of this kind, without the times that the parameters set: they may have changed since.
-    private static TimeSpan? FindWork(IEnumerable<RunSummary> runs, Policy policy, bool withReboot)
+    private static TimeSpan? FindTime(IEnumerable<RunSummary> runs, Policy policy, Work next)
     {
         string[] waits = [Phase.Soak.Word(), Phase.Trial.Word(), Phase.Pause.Word()];
-        bool IsComparable(RunSummary run) =>
-            run.IsGood && run.Phases.Any(phase => phase.Name == Phase.Reboot.Word()) == withReboot;
-        if (runs.FirstOrDefault(IsComparable) is not { } last)
+        if (runs.FirstOrDefault(run => run.IsGood && run.IsLike(next)) is not { } last)
             return null;
         var waited = last.Phases.Where(phase => waits.Contains(phase.Name)).Sum(phase => phase.Took.TotalSeconds);
         var work = last.Took - TimeSpan.FromSeconds(waited);

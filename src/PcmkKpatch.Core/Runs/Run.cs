@@ -43,12 +43,16 @@ public sealed record Run
     /// <summary>Your hook; null if the run has not come to its first call, or if there is none.</summary>
     public HookCalls? Hook { get; init; }
 
-    /// <summary>The kernel into which the run reboots the node; null if it does not.</summary>
-    public KernelChange? NewKernel { get; init; }
+    /// <summary>How the journal stores <see cref="Work"/>, together with <see cref="Patch"/>.</summary>
+    public Compatibility.StoredWork? NewKernel { get; init; }
 
-    /// <summary>The packages that the run installs before that reboot; null if there are none.</summary>
+    /// <summary>What the run does to its node. A patch for the running kernel is only chosen at the gate.</summary>
     [JsonIgnore]
-    public PackageUpdate? Update => NewKernel?.Update;
+    public Work Work => NewKernel?.ToWork() ?? Work.Of(Patch);
+
+    /// <inheritdoc cref="Work.Update"/>
+    [JsonIgnore]
+    public UpdateChange? Update => Work.Update;
 
     /// <summary>Its packages are not as they should be, so a repair may help.</summary>
     [JsonIgnore]
@@ -140,7 +144,7 @@ public sealed record Run
     {
         Evacuation.Due or Evacuation.Failed => DrainMode.None,
         Evacuation.Begun => DrainMode.Standby,
-        _ => FoundInStandby || NewKernel is not null ? DrainMode.Standby : Policy.Drain,
+        _ => FoundInStandby || Work.LeavesCluster ? DrainMode.Standby : Policy.Drain,
     };
 
     public Evacuation Evacuation { get; init; }
@@ -244,7 +248,7 @@ public sealed record Run
     {
         get
         {
-            var time = (NewKernel is null ? PhaseSince - TokenSince : Ended - TokenTaken) - PauseTime - TrialTime;
+            var time = (Work.LeavesCluster ? Ended - TokenTaken : PhaseSince - TokenSince) - PauseTime - TrialTime;
             return Verdict.IsSuccess() && !IsReleaseRetry && time > TimeSpan.Zero ? time : null;
         }
     }
@@ -257,26 +261,26 @@ public sealed record Run
         && RefusedBy?.StartsWith("schedule.", StringComparison.Ordinal) != true;
 
     /// <summary>
-    /// How long the next run on this node will take, without its pause: as long as the last successful one, but at
-    /// least soak. Without one: transition_timeout + soak + 10 minutes, or + 30 minutes with a reboot.
+    /// How long the next run on this node will take, without its pause: as long as the last one, if that has succeeded
+    /// with the same kind of work, but at least soak. Otherwise transition_timeout + soak + 10 minutes, or + 30 minutes
+    /// if the node leaves the cluster.
     /// </summary>
-    public static TimeSpan Estimate(Policy policy, Run? last, bool withReboot = false) =>
-        IsComparable(policy, last, withReboot)
-            ? TimeSpan.FromTicks(Math.Max(last.TimeTaken!.Value.Ticks, policy.Soak.Ticks))
-            : EstimateFirst(policy, withReboot);
+    public static TimeSpan Estimate(Policy policy, Run? last, Work next) => IsComparable(policy, last, next)
+        ? TimeSpan.FromTicks(Math.Max(last.TimeTaken!.Value.Ticks, policy.Soak.Ticks))
+        : policy.TransitionTimeout + policy.Soak + TimeSpan.FromMinutes(next.LeavesCluster ? 30 : 10);
 
-    /// <summary>The last run succeeded, and tells how long the next one takes.</summary>
-    public static bool IsComparable(Policy policy, [NotNullWhen(true)] Run? last, bool withReboot) =>
-        last is { TimeTaken: { } time } && last.NewKernel is not null == withReboot
+    private static bool IsComparable(Policy policy, [NotNullWhen(true)] Run? last, Work next) =>
+        last is { TimeTaken: { } time } && last.Work.IsLike(next)
         // If it took longer, its worker was stopped for a while, or the clock was set. But a drain may take longer,
         // because it waits for live migrations.
         && time - (last.DrainRecord?.DrainTime ?? TimeSpan.Zero)
             <= policy.LongestRun + (last.MoveTimes?.Return ?? TimeSpan.Zero);
 
-    private static TimeSpan EstimateFirst(Policy policy, bool withReboot) =>
-        policy.TransitionTimeout + policy.Soak + TimeSpan.FromMinutes(withReboot ? 30 : 10);
+    public Run With(Work work) =>
+        this with { NewKernel = Compatibility.StoredWork.Of(work), Patch = work.LeavesCluster ? Patch : work.Patch };
 
-    public Run With(PackageUpdate update) => this with { NewKernel = NewKernel! with { Update = update } };
+    /// <summary>Notes how far that change is.</summary>
+    public Run With(Change change) => With(Work.With(change));
 
     /// <summary>After a cleanup, the same count means a new failure.</summary>
     public Run WithoutCleanedFailures(ClusterView view) => FailureBaseline?.Except(view.Failures).Any() == false
@@ -324,37 +328,6 @@ public enum TokenRelease
     /// down. So it is no error if it is gone.
     /// </summary>
     Begun,
-}
-
-/// <summary>A reboot into a newer kernel, or after an update.</summary>
-/// <param name="From">The release of the running kernel.</param>
-/// <param name="To">The release of the new kernel. After an update, it may be the same one, or an older one.</param>
-public sealed record KernelChange(string From, string To)
-{
-    /// <summary>The packages that are installed first; null if the new kernel is installed already.</summary>
-    public PackageUpdate? Update { get; init; }
-
-    /// <summary>The patch for the new kernel, as chosen before the drain; null if there was none.</summary>
-    public PatchModule? Patch { get; init; }
-
-    /// <summary>The run has asked for the reboot, or was about to. It cannot be taken back.</summary>
-    public bool IsRebootRequested { get; init; }
-
-    /// <summary>Which kernel the boot loader starts by default.</summary>
-    public DefaultKernel DefaultKernel { get; init; }
-}
-
-/// <summary>The default kernel of a node that is rebooted into a newer one.</summary>
-public enum DefaultKernel
-{
-    /// <summary>The new one, as before the reboot.</summary>
-    New,
-
-    /// <summary>The old one. The boot loader starts the new one only once, so that the run can check it.</summary>
-    Old,
-
-    /// <summary>The old one, and the run leaves it so, because it could not check the new one.</summary>
-    StaysOld,
 }
 
 /// <summary>When a run entered a phase, by the node's clock.</summary>

@@ -84,6 +84,10 @@ public sealed record RunSummary
     /// <summary>The next run was postponed for the same patch. It counts this one, which need not be kept.</summary>
     public bool IsRepeatedBy(RunSummary next) => IsPostponed && next.IsPostponed && Build == next.Build;
 
+    /// <summary>As <see cref="Work.IsLike"/>, by what a node publishes.</summary>
+    public bool IsLike(Work work) => Phases.Any(phase => phase.Name == Phase.Reboot.Word()) == work.Reboots
+        && (Update is null, Updated > 0) == (work.Update is null, work.Update is InstallPackages);
+
     public static RunSummary Of(Run run)
     {
         var began = run.TokenTaken ?? run.Started;

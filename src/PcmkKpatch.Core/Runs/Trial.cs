@@ -11,12 +11,9 @@ public sealed record TrialSubject(string Kernel, string? Patch)
     public string? Update { get; init; }
 
     /// <summary>What the run puts on its node; null if it has not chosen anything.</summary>
-    public static TrialSubject? Of(KernelChange? newKernel, PatchModule? patch)
-    {
-        if (newKernel is not null)
-            return new(newKernel.To, newKernel.Patch?.Name) { Update = newKernel.Update?.Id };
-        return patch is null ? null : new(patch.Release, patch.Name);
-    }
+    public static TrialSubject? Of(Work work) => (work.Kernel ?? work.Patch?.Release) is { } kernel
+        ? new(kernel, work.Patch?.Name) { Update = work.Update?.Id }
+        : null;
 
     /// <summary>A trial of this has also tried the other.</summary>
     public bool Covers(TrialSubject other) => Kernel == other.Kernel

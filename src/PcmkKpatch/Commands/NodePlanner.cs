@@ -100,6 +100,16 @@ internal sealed class NodePlanner(
         return node.Name == view.LocalNode ? PlanThisNode(plan, node) : PlanOtherNode(plan, node);
     }
 
+    /// <summary>The kind of work whose time is estimated for the runs of these nodes.</summary>
+    public Work GuessWork(List<NodePlan> nodes)
+    {
+        if (nodes.Find(node => node.Update is not null) is { NewKernel: { } kernel })
+            return purpose == PlanPurpose.Update ? GuessUpdate(kernel) : Work.Of(Update!, kernel);
+        return nodes.Find(node => node.NewKernel is not null) is { NewKernel: { } next } rebooted
+            ? new(new BootKernel(rebooted.Kernel ?? "", next))
+            : Work.None;
+    }
+
     /// <summary>The issues of that level, as they are reported.</summary>
     public static IReadOnlyList<Issue> AtLevel(GateLevel level, GateLevels levels, IEnumerable<Issue> issues) =>
         [.. issues.Where(issue => levels.LevelOf(issue) == level).Select(levels.Weigh).OfType<Issue>().Distinct()];
@@ -149,20 +159,23 @@ internal sealed class NodePlanner(
     private Fact<LocalWork> Local => field ??= FactReader.Try(() =>
     {
         var kernel = ports.Kernel.Read();
-        var update = new KernelChange(kernel.Release, kernel.Release) { Update = new("", 0, HasPacemaker: true) };
         return new LocalWork(
             kernel,
             purpose == PlanPurpose.Update
-                ? [new() { NewKernel = update }]
+                ? [new() { Work = GuessUpdate(kernel.Release) }]
                 : DueWork.Read(policy, kernel, ports, () => Update));
     });
+
+    // It is not requested yet, so its packages and its kernel are unknown.
+    private static Work GuessUpdate(string kernel) =>
+        new(new InstallPackages("", Packages: 0, HasPacemaker: true), new BootKernel(kernel, kernel));
 
     private static NodePlan WithTask(NodePlan plan, DueTask? task) => plan with
     {
         Due = task?.Unusable is null ? task is not null : null,
-        DuePatch = task?.Patch?.Name,
-        NewKernel = task?.NewKernel?.To,
-        Update = task?.NewKernel?.Update?.Id,
+        DuePatch = task?.Work.PatchAlone?.Name,
+        NewKernel = task?.Work.Kernel,
+        Update = task?.Work.Update?.Id,
     };
 
     // If the run would do none of the tasks, the plan is that of the first.
@@ -174,9 +187,9 @@ internal sealed class NodePlanner(
             plans.Add(planOf(task));
             return plans[^1].Refused is [var refusal, ..] ? refusal : null;
         });
-        if (choice is not { Chosen: not null, Refused: [{ Task.NewKernel: { } reboot }] })
+        if (choice is not { Chosen: not null, Refused: [{ Task.Work: { LeavesCluster: true } work }] })
             return plans[0];
-        var what = reboot.Update is null ? $"no reboot into {reboot.To}" : "no update";
+        var what = work.Update is null ? $"no reboot into {work.Kernel}" : "no update";
         var ofReboot = plans[0].Refused.Select(issue =>
             issue with { Why = $"{what}: {issue.Why}", Severity = Severity.Warning });
         return plans[1] with { Warnings = [.. ofReboot, .. plans[1].Warnings] };

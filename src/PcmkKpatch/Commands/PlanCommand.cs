@@ -85,7 +85,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         };
         var planner = new NodePlanner(ports, config, policy, Checks, view, purpose);
         snapshot.PrepareAll([.. nodes.Where(node => planner.WhyNot(node) is null).Select(node => node.Name)]);
-        var known = Describe(view, policy, nodes.ConvertAll(planner.Describe), now);
+        var known = Describe(view, policy, planner, nodes.ConvertAll(planner.Describe), now);
         showKnown?.Invoke(known);
         // Without the cluster there is nothing else to say.
         if (view != Nothing)
@@ -107,10 +107,10 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         return PlanSummary.Complete(AddRollout(report, planner, policy, remedies));
     }
 
-    private PlanReport Describe(ClusterView view, Policy policy, List<NodePlan> nodes, Moment now)
+    private PlanReport Describe(ClusterView view, Policy policy, NodePlanner planner, List<NodePlan> nodes, Moment now)
     {
         // A run decides by this time whether it fits into a window.
-        var time = Run.Estimate(policy, ports.Journal.ReadLast(), nodes.Exists(node => node.NewKernel is not null));
+        var time = Run.Estimate(policy, ports.Journal.ReadLast(), planner.GuessWork(nodes));
         return new PlanReport
         {
             View = view,
@@ -136,8 +136,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         var trial = purpose != PlanPurpose.Rollout || view == Nothing
             ? null
             : PlanTrial.Of(view, new TrialPlanner(view, known.Histories), nodes, rollout, policy);
-        var withReboot = nodes.Exists(node => node.NewKernel is not null);
-        var estimate = RolloutEstimate.Of(view, rollout.Order, known.Histories, policy, withReboot);
+        var estimate = RolloutEstimate.Of(view, rollout.Order, known.Histories, policy, planner.GuessWork(nodes));
         var ofTrial = (trial?.WaitingNodes.Count ?? 0) * policy.Soak;
         return report with
         {

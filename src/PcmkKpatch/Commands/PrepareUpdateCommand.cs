@@ -38,7 +38,7 @@ internal static class PrepareUpdateCommand
             : new UpdateDownload(services.Host.Node, approved).Prepare(
                 request, services.Kernel.Read(), WantsPatch(services.Host.ReadPolicy()));
         folder.Write(prepared);
-        Terminal.Print(prepared.Problem ?? $"ready to update {PackageUpdate.Of(prepared).Describe()}");
+        Terminal.Print(prepared.Problem ?? $"ready to update {InstallPackages.Of(prepared).Describe()}");
         return Exit.NothingToDo;
     }
 

@@ -109,7 +109,7 @@ internal static class SelfCheck
     /// for long.
     /// </summary>
     public static Fact<string> ReadNextKernel(NodePorts ports) =>
-        ports.Journal.Read().Run?.NewKernel is { DefaultKernel: DefaultKernel.Old } planned
+        ports.Journal.Read().Run?.Work.Find<BootKernel>() is { DefaultKernel: DefaultKernel.Old } planned
             && IsRunning(ports, planned.To)
             ? Fact.Known(planned.To)
             : ports.BootLoader.ReadNextKernel();

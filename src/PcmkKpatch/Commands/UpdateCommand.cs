@@ -153,7 +153,7 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
                 counts[node] = packages.Count;
                 Terminal.Print(packages.Count == 0
                     ? $"{node} has nothing to install"
-                    : $"{node} has downloaded and tested {PackageUpdate.Count(packages.Count)}");
+                    : $"{node} has downloaded and tested {PreparedUpdate.Count(packages.Count)}");
             }
 
             if (request.IsRefused)

@@ -57,7 +57,7 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
         var width = changes.Select(change => change.Name.Length).DefaultIfEmpty().Max();
         foreach (var change in changes)
             Terminal.Print($"  {change.Name.PadRight(width)}  {change.DescribeVersions()}");
-        var count = PackageUpdate.Count(changes.Count);
+        var count = PreparedUpdate.Count(changes.Count);
         Write("Packages", changes.Count == 0
             ? $"none on {view.LocalNode}. Other nodes may have some"
             : $"{count} on {view.LocalNode}, {preview.Bytes / 1e6:0.#} MB. The other nodes must get the same versions");

@@ -9,7 +9,7 @@ internal static class UpdateRepair
             return Terminal.Refuse(why);
         var (since, repairs) = (DateTimeOffset.UtcNow, ReadRun()!.Update!.Repairs);
         // The reboot may end this command before it has seen the result.
-        if (!ReadRun()!.Update!.SkipsReboot)
+        if (ReadRun()!.Work.Reboots)
             Terminal.Print("If the repair succeeds, the run continues at once, and reboots this node");
         var shown = WorkerFollower.SkipPast();
         Files.WriteDurably(Paths.Repair, []);

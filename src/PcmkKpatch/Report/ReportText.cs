@@ -154,8 +154,8 @@ internal static class ReportWords
     {
         null or 0 => null,
         { } count when run is { Packages: null, IsWhole: false } =>
-            $"{PackageUpdate.Count(count)}; for the list, run on {run.Node}: pcmk-kpatch report {run.Id}",
-        { } count => PackageUpdate.Count(count),
+            $"{PreparedUpdate.Count(count)}; for the list, run on {run.Node}: pcmk-kpatch report {run.Id}",
+        { } count => PreparedUpdate.Count(count),
     };
 
     /// <summary>How often runs were postponed in a row; null if this was not, or is the first one.</summary>

@@ -206,7 +206,7 @@ public sealed class PreflightTests
         var preflight = new Preflight(ports, policy, world.Nodes[0].Name, s_now) { Cluster = s_view };
         var patch = SimDisk.Patch(1);
 
-        var withPatch = preflight with { Patch = patch with { Release = "6.1" } };
+        var withPatch = preflight with { Work = Work.Of(patch with { Release = "6.1" }) };
 
         Assert.That(preflight.Find(Scope.Patch, Stage.Load), Is.Empty);
         Assert.That(withPatch.Find(Scope.Patch, Stage.Load).Select(issue => issue.Id), Does.Contain("patch.kernel"));
@@ -219,10 +219,10 @@ public sealed class PreflightTests
         {
             Drain = DrainMode.None,
         };
-        var newKernel = new KernelChange(SimKernel.Release, SimKernel.NewerRelease);
+        var newKernel = new BootKernel(SimKernel.Release, SimKernel.NewerRelease);
 
         Assert.That(preflight.Drain, Is.EqualTo(DrainMode.None));
-        Assert.That((preflight with { NewKernel = newKernel }).Drain, Is.EqualTo(DrainMode.Standby));
+        Assert.That((preflight with { Work = new(newKernel) }).Drain, Is.EqualTo(DrainMode.Standby));
     }
 
     [TestCase(true, "survivable.quorum")]
@@ -234,7 +234,7 @@ public sealed class PreflightTests
         var preflight = new Preflight(PortsOf(new FakeForecast { Counted = votes }), policy, "a", s_now)
         {
             Cluster = s_view.With("b", node => node with { IsMember = hasOtherMember }),
-            NewKernel = new KernelChange(SimKernel.Release, SimKernel.NewerRelease),
+            Work = new(new BootKernel(SimKernel.Release, SimKernel.NewerRelease)),
         };
 
         var issues = preflight.Find(Scope.Node, Stage.Risk);
@@ -250,7 +250,7 @@ public sealed class PreflightTests
         node.FailingTool = ("BootLoader.CheckFiles", TimeSpan.MaxValue);
         var preflight = new Preflight(SimPorts.Of(world, node), Timing.Policy, node.Name, s_now)
         {
-            NewKernel = new KernelChange(SimKernel.Release, SimKernel.NewerRelease),
+            Work = new(new BootKernel(SimKernel.Release, SimKernel.NewerRelease)),
         };
 
         var issue = preflight.Find(Scope.Reboot, stage).Single(issue => issue.Id == "reboot.kernel-incomplete");
@@ -267,7 +267,7 @@ public sealed class PreflightTests
         var preflight = new Preflight(SimPorts.Of(world, node), Timing.Policy, node.Name, s_now)
         {
             Kernel = Views.Kernel with { SignatureRequiredBy = "lockdown" },
-            NewKernel = new KernelChange(SimKernel.Release, SimKernel.NewerRelease),
+            Work = new(new BootKernel(SimKernel.Release, SimKernel.NewerRelease)),
         };
 
         var issues = preflight.Find(Scope.Reboot, Stage.Gate).Where(issue => issue.Id == "patch.unsigned");
@@ -285,7 +285,7 @@ public sealed class PreflightTests
         var preflight = new Preflight(SimPorts.Of(world, world.Nodes[0]), Timing.Policy, "a", s_now)
         {
             Cluster = Views.Cluster with { Resources = [service] },
-            NewKernel = new KernelChange(SimKernel.Release, SimKernel.NewerRelease),
+            Work = new(new BootKernel(SimKernel.Release, SimKernel.NewerRelease)),
         };
 
         var issues = preflight.Find(Scope.Reboot, Stage.Gate).Where(issue => issue.Id == "reboot.unit-enabled");

@@ -6,7 +6,7 @@ public sealed class RebootChecksTests
 {
     private const string Old = "5.14.0-362.8.1.el9_3.x86_64";
     private const string New = "5.14.0-427.13.1.el9_4.x86_64";
-    private static readonly KernelChange s_change = new(Old, New);
+    private static readonly BootKernel s_change = new(Old, New);
     private static readonly ClusterStart s_start = new(
         Fact.Known(true), Fact.Known("default"), Fact.Known(false), Fact.Known<IReadOnlyList<string>>([]));
 

@@ -36,7 +36,8 @@ public sealed class PolicyTests
         Assert.That(
             Run.Estimate(
                 Parameters.Defaults with { Soak = TimeSpan.FromHours(1), TransitionTimeout = TimeSpan.FromMinutes(2) },
-                null),
+                last: null,
+                Work.None),
             Is.EqualTo(TimeSpan.FromMinutes(72)));
     }
 
@@ -69,22 +70,23 @@ public sealed class PolicyTests
     public void a_run_with_a_reboot_is_measured_by_the_clock(int minutes, int expected)
     {
         var policy = Parameters.Defaults with { Reboot = KernelReboot.Yes };
-        var last = Views.Run with
+        var reboot = new Work(new BootKernel("1", "2"));
+        var last = Views.Run.With(reboot) with
         {
-            NewKernel = new KernelChange("1", "2"),
             TokenTaken = s_taken,
             Ended = s_taken.AddMinutes(minutes),
             Verdict = Verdict.Patched,
         };
 
-        Assert.That(Run.Estimate(policy, last, withReboot: true), Is.EqualTo(TimeSpan.FromMinutes(expected)));
-        Assert.That(Run.Estimate(policy, last), Is.EqualTo(s_guess));
+        Assert.That(Run.Estimate(policy, last, reboot), Is.EqualTo(TimeSpan.FromMinutes(expected)));
+        Assert.That(Run.Estimate(policy, last, Work.None), Is.EqualTo(s_guess));
     }
 
     [Test]
     public void the_estimate_is_never_shorter_than_the_soak() =>
         Assert.That(
-            Run.Estimate(Parameters.Defaults with { Soak = TimeSpan.FromHours(2) }, Last(TimeSpan.FromMinutes(7))),
+            Run.Estimate(
+                Parameters.Defaults with { Soak = TimeSpan.FromHours(2) }, Last(TimeSpan.FromMinutes(7)), Work.None),
             Is.EqualTo(TimeSpan.FromHours(2)));
 
     // The node is back in service by then, and no resource moves any more.
@@ -94,8 +96,8 @@ public sealed class PolicyTests
         var policy = Parameters.Defaults with { Pause = TimeSpan.FromHours(8) };
         var last = Last(TimeSpan.FromHours(8) + TimeSpan.FromMinutes(7)) with { PauseTime = TimeSpan.FromHours(8) };
 
-        Assert.That(Run.Estimate(policy, last), Is.EqualTo(TimeSpan.FromMinutes(7)));
-        Assert.That(Run.Estimate(policy, null), Is.EqualTo(s_guess));
+        Assert.That(Run.Estimate(policy, last, Work.None), Is.EqualTo(TimeSpan.FromMinutes(7)));
+        Assert.That(Run.Estimate(policy, null, Work.None), Is.EqualTo(s_guess));
         Assert.That(policy.LongestRun, Is.EqualTo(Parameters.Defaults.LongestRun + TimeSpan.FromHours(8)));
     }
 
@@ -175,7 +177,7 @@ public sealed class PolicyTests
         (Parameters.Defaults with { Gates = gates }).Levels(DrainMode.Standby)
             .LevelOf(Catalogue.FencingDisabled.With());
 
-    private static TimeSpan Estimate(Run? last) => Run.Estimate(Parameters.Defaults, last);
+    private static TimeSpan Estimate(Run? last) => Run.Estimate(Parameters.Defaults, last, Work.None);
 
     private static Run Last(TimeSpan length) =>
         Views.Run with { TokenSince = s_uptime, PhaseSince = s_uptime + length, Verdict = Verdict.Patched };

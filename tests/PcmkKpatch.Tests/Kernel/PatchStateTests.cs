@@ -53,7 +53,7 @@ public sealed class PatchStateTests
         var kernel = Views.Kernel with { Patches = patches };
         Assert.That(PatchStates.Check(s_wanted, kernel), Is.EqualTo(state));
         Assert.That(
-            DueWork.Find(reboot: null, s_wanted, kernel).SingleOrDefault()?.Patch,
+            DueWork.Find(reboot: null, s_wanted, kernel).SingleOrDefault()?.Work.Patch,
             Is.EqualTo(state == PatchState.Due ? Views.Module : null));
     }
 }

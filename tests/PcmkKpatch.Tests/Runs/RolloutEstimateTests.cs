@@ -44,7 +44,7 @@ public sealed class RolloutEstimateTests
         new(TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(2 * (seconds + 10)), source);
 
     private static RolloutEstimate Estimate(ClusterView view, bool withReboot = false, params NodeHistory[] runs) =>
-        RolloutEstimate.Of(view, ["a", "b"], runs, s_policy, withReboot);
+        RolloutEstimate.Of(view, ["a", "b"], runs, s_policy, withReboot ? new(new BootKernel("1", "2")) : Work.None);
 
     private static RunSummary Ran(params (string Name, int Seconds)[] phases) => new()
     {

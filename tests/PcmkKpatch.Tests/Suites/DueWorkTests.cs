@@ -41,8 +41,8 @@ public sealed class DueWorkTests
         story.World.RunUntil(() => story.A.Disk.History.Count > 0, TimeSpan.FromMinutes(5));
 
         var done = story.A.Disk.History.LastOrDefault();
-        Assert.That(NameOf(planned?.NewKernel, planned?.Patch), Is.EqualTo(expected));
-        Assert.That(NameOf(done?.NewKernel, done?.Patch), Is.EqualTo(expected));
+        Assert.That(NameOf(planned?.Work), Is.EqualTo(expected));
+        Assert.That(NameOf(done?.Work), Is.EqualTo(expected));
     }
 
     [TestCase(KernelReboot.No, "reboot", false)]
@@ -72,10 +72,10 @@ public sealed class DueWorkTests
         }).Chosen;
     }
 
-    private static string NameOf(KernelChange? reboot, PatchModule? patch) => (reboot, patch) switch
+    private static string NameOf(Work? work) => work?.Changes switch
     {
-        (not null, _) => "reboot",
-        (_, not null) => "patch",
+        [BootKernel, ..] => "reboot",
+        [LoadPatch] => "patch",
         _ => "nothing",
     };
 }

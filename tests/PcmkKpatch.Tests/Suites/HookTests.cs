@@ -246,6 +246,21 @@ public sealed class HookTests
         Assert.That(story.Token.Node, Is.EqualTo(first.Name));
     }
 
+    // The world begins at 02:00.
+    [Test]
+    public void a_short_run_of_the_hook_does_not_let_an_update_start_before_its_window_closes()
+    {
+        var story = Requested(UpdateKind.Hook, Options.Policy with { Window = "Sun 02:00-02:45", TimeZone = "UTC" });
+        story.UntilEnded().World.Run(TimeSpan.FromMinutes(20));
+        story.World.Nodes.ForEach(node => node.Packages.Offered["app"] = "3");
+
+        story.World.Admin.Updates.Place(SimKernel.Release);
+        story.World.Run(TimeSpan.FromMinutes(5));
+
+        Assert.That(story.World.Nodes.Select(node => node.Disk.Last!.Verdict), Is.All.EqualTo(Verdict.Maintained));
+        Assert.That(story.A.Worker.LastMessage, Does.Contain(Catalogue.ScheduleTimeLeft.Id));
+    }
+
     [Test]
     public void a_request_without_a_hook_is_refused()
     {

@@ -46,7 +46,7 @@ public sealed class PauseTests
         story.UntilEnded();
 
         Assert.That(story.A.Disk.Last!.PauseTime, Is.GreaterThanOrEqualTo(s_pause));
-        Assert.That(Run.Estimate(s_pausing, story.A.Disk.Last), Is.LessThan(TimeSpan.FromMinutes(1)));
+        Assert.That(Run.Estimate(s_pausing, story.A.Disk.Last, Work.None), Is.LessThan(TimeSpan.FromMinutes(1)));
     }
 
     [Test]

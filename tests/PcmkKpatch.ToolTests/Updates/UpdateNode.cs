@@ -59,7 +59,7 @@ internal static class UpdateNode
     /// <summary>What the run finds before its drain.</summary>
     public static Issue? Check(PreparedUpdate prepared, string kernel = Running, string? patch = null)
     {
-        var planned = new KernelChange(ReleaseOf(Running), ReleaseOf(kernel)) { Update = PackageUpdate.Of(prepared) };
+        var planned = new Work(InstallPackages.Of(prepared), new BootKernel(ReleaseOf(Running), ReleaseOf(kernel)));
         return UpdateChecks.CheckTransaction(new Updater(), planned, Kernel(patch), "n1");
     }
 

@@ -9,7 +9,7 @@ internal sealed class UpdatedOutside(World world) : Law(world)
 {
     public override void Closing(SimNode node, Run? run)
     {
-        if (run is { Update: { IsInstalled: true, IsByHook: false } update } && run.Verdict.IsSuccess()
+        if (run is { Update: InstallPackages { IsInstalled: true } update } && run.Verdict.IsSuccess()
             && node.Packages.Prepared.GetValueOrDefault(update.Id)?.ListArriving() is { } files
             && files.FirstOrDefault(node.Packages.Unfinished.Contains) is { } package)
             Violated($"{node} reports {package.Name} as updated, although its scriptlet has failed");
@@ -19,7 +19,7 @@ internal sealed class UpdatedOutside(World world) : Law(world)
 
     public override void StandbyAsked(SimNode node, bool set)
     {
-        if (!set || node.Disk.Journal?.Update is not { IsByHook: false } update)
+        if (!set || node.Disk.Journal?.Update is not InstallPackages update)
             return;
         var lists = World.Nodes.Select(other => other.Packages.Prepared.GetValueOrDefault(update.Id)).ToList();
         if (lists.Exists(list => list is not { Problem: null }))

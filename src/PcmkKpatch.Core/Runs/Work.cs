@@ -1,0 +1,94 @@
+namespace PcmkKpatch.Core.Runs;
+
+/// <summary>
+/// What a run does to its node: its changes, in their order.
+/// <code>
+/// patch          LoadPatch
+/// reboot         BootKernel, LoadPatch?
+/// update         InstallPackages, BootKernel, LoadPatch?
+/// update --hook  RunHook, BootKernel?
+/// rehearsal      none
+/// </code>
+/// </summary>
+public sealed class Work(params Change[] changes)
+{
+    public static Work None { get; } = new();
+
+    public IReadOnlyList<Change> Changes => changes;
+
+    /// <inheritdoc cref="Change.LeavesCluster"/>
+    public bool LeavesCluster => Array.Exists(changes, change => change.LeavesCluster);
+
+    /// <inheritdoc cref="Change.IsPredictable"/>
+    public bool IsPredictable => Array.TrueForAll(changes, change => change.IsPredictable);
+
+    /// <summary>The release of the kernel with which the node returns. Null if it stays in the cluster.</summary>
+    public string? Kernel => Array.FindLast(changes, change => change.Kernel is not null)?.Kernel;
+
+    /// <summary>The change that was requested with "pcmk-kpatch update". Null if there is none.</summary>
+    public UpdateChange? Update => Find<UpdateChange>();
+
+    /// <summary>The patch that the node has afterwards. Null if none is chosen.</summary>
+    public PatchModule? Patch => Find<LoadPatch>()?.Module;
+
+    /// <summary>The same, but only if it is for the kernel that runs now.</summary>
+    public PatchModule? PatchAlone => LeavesCluster ? null : Patch;
+
+    public bool Reboots => Find<BootKernel>() is not null;
+
+    /// <inheritdoc cref="BootKernel.IsRequested"/>
+    public bool IsRebootRequested => Find<BootKernel>() is { IsRequested: true };
+
+    /// <summary>The boot loader starts the old kernel by default, although the run was to replace it.</summary>
+    public bool KeepsOldKernel => Find<BootKernel>() is { DefaultKernel: not DefaultKernel.New };
+
+    /// <summary>The word that your hook gets.</summary>
+    public string Word => changes switch
+    {
+        [RunHook, ..] => "request",
+        [InstallPackages, ..] => "update",
+        [BootKernel, ..] => "reboot",
+        _ => "patch",
+    };
+
+    /// <summary>Only loads that patch. No work if it is null.</summary>
+    public static Work Of(PatchModule? patch) => None.WithPatch(patch);
+
+    /// <summary>What the request asks of a node, as far as that is known without its downloads.</summary>
+    public static Work Of(UpdateRequest request, string running)
+    {
+        var reboot = new BootKernel(running, request.Kernel.Length > 0 ? request.Kernel : running);
+        return request.Kind switch
+        {
+            UpdateKind.Hook => new(new RunHook(request.Id, running, reboot.To)),
+            UpdateKind.HookAndReboot => new(new RunHook(request.Id, running, reboot.To), reboot),
+            _ => new(new InstallPackages(request.Id, Packages: 0, HasPacemaker: true), reboot),
+        };
+    }
+
+    public T? Find<T>()
+        where T : Change => (T?)Array.Find(changes, change => change is T);
+
+    /// <summary>Replaces the change of the same type.</summary>
+    public Work With(Change change) =>
+        new([.. changes.Select(own => own.GetType() == change.GetType() ? change : own)]);
+
+    /// <summary>Loads that patch at the end, unless it is null, or the work has one already.</summary>
+    public Work WithPatch(PatchModule? patch) =>
+        patch is null || Patch is not null ? this : new([.. changes, new LoadPatch(patch)]);
+
+    /// <summary>It takes about as long as the other. A patch after a reboot hardly adds to that.</summary>
+    public bool IsLike(Work other) => ListLongChanges().SequenceEqual(other.ListLongChanges());
+
+    public string Describe() => changes switch
+    {
+        [RunHook] => "the hook",
+        [RunHook, ..] => "the hook, and a reboot",
+        [InstallPackages packages, ..] => $"update {packages.Describe()}, and reboot into {Kernel}",
+        [BootKernel, ..] => $"reboot into {Kernel}",
+        _ => Patch!.Name,
+    };
+
+    private IEnumerable<Type> ListLongChanges() =>
+        changes.Where(change => change.LeavesCluster).Select(change => change.GetType());
+}
