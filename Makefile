@@ -38,7 +38,7 @@ SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
 
-.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb check-archive release check-reproducible check unit test test-all shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-update bench-plan bench-status bench-dnf bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
+.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb check-archive release check-reproducible check unit test test-all qualify shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-update bench-plan bench-status bench-dnf bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-19s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -179,7 +179,7 @@ format: ## format the C# code as the build requires
 
 # The runtime collects garbage after 64 MB instead of after the size of the processor's cache. Virtual machines often
 # do not report that size. Then it is 256 KB, and the simulator spends a quarter of its time on garbage.
-unit test test-all soak replay pairs: export DOTNET_GCgen0size := 4000000
+unit test test-all qualify soak replay pairs: export DOTNET_GCgen0size := 4000000
 
 # .NET only optimizes busy code after no new code has run for a moment. Thousands of short tests postpone that again and
 # again, so TC_CallCountingDelayMs turns this delay off.
@@ -189,10 +189,13 @@ unit: ## run all unit tests with a part of the simulated clusters; takes less th
 	    dotnet tests/PcmkKpatch.Tests/bin/Release/net10.0/PcmkKpatch.Tests.dll --settings tests/nunit.runsettings --filter 'TestCategory!=Tool'
 
 test: ## run some tests of each kind, with real clusters and a real kernel; the last line is the summary
-	@tests/run
+	@tests/run gate
 
-test-all: ## run all tests: many hours; continues after an interruption. PARTS="lab unit" runs only these parts, TIMES=2 repeats them
-	@tests/run --times $(or $(TIMES),1) $(or $(PARTS),--all)
+test-all: ## run the whole suite: about an hour. ONLY="test_hook.py -k apt" chooses tests, as for pytest
+	@tests/run all $(ONLY)
+
+qualify: ## run the tests that take hours, once for each release; ONLY chooses tests
+	@tests/run qualify $(ONLY)
 
 shell: ## open a shell with the labs' tools; see tests/lab/README.md
 	@tests/inside tools bash

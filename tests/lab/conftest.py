@@ -1,56 +1,29 @@
-"""Fixtures for all tests: one lab of three nodes that is started once."""
-
-import os
-from contextlib import contextmanager
-from pathlib import Path
+"""The marks, the order of the files, and the fixtures that most of them use."""
 
 import pytest
 
-from nodelab import Lab, held
+from clusters import PARAMETERS, brought_up
 from nodelab.driven import Driven
 from rollout import Rollout
 
-
-# The agent's parameters in all tests. There is no probation, because tests crash nodes all the time, and that must not
-# count against a patch that was loaded a minute before. Without an order, node1 waits until the others have noticed the
-# patch, because one of them may have fewer services.
-PARAMETERS = {"retry_delay": "1s", "soak": "1s", "probation": "0s", "order": "node1,node2,node3"}
+# These start first, so that no long file runs alone at the end.
+LONGEST = ("test_kernel.py", "test_rollout.py", "test_one_node_only.py", "test_programs.py", "test_defaults.py", "test_boot.py",
+           "test_postgresql.py", "test_campaign.py", "test_upgrade.py", "test_update.py", "test_update_two_nodes.py", "test_hook.py",
+           "test_bad_change_two_nodes.py", "test_bad_change.py", "test_approved.py", "test_mixed.py", "test_documents.py")
 
 
 def pytest_configure(config):
-    config.addinivalue_line("markers", "agent_validation: needs versions of pcs and Pacemaker that let agents validate parameters")
     config.addinivalue_line("markers", "gate: also runs in make test")
+    config.addinivalue_line("markers", "qualify: only runs in make qualify")
 
 
-# A file with the tests that passed in earlier runs with the same files. An interrupted run continues after them.
-PASSED = os.environ.get("PCMK_KPATCH_PASSED")
-CALLED = set()
-
-
-def pytest_collection_modifyitems(config, items):
-    """Skips files whose tests have all passed before. Tests in one file may depend on each other."""
-    if not PASSED or not os.path.exists(PASSED):
-        return
-    with open(PASSED) as file:
-        passed = set(file.read().splitlines())
-    unfinished = {item.path for item in items if item.nodeid not in passed}
-    done = [item for item in items if item.path not in unfinished]
-    with open(PASSED, "w") as file:
-        file.writelines(f"{item.nodeid}\n" for item in done)
-    config.hook.pytest_deselected(items=done)
-    items[:] = [item for item in items if item.path in unfinished]
-
-
-def pytest_runtest_logreport(report):
-    if report.when == "call" and report.passed:
-        CALLED.add(report.nodeid)
-    if PASSED and report.when == "teardown" and report.passed and report.nodeid in CALLED:
-        with open(PASSED, "a") as file:
-            print(report.nodeid, file=file)
-    if PASSED and report.failed:
-        # pytest prints failures only at its end, so an interrupted run would lose them.
-        with open(Path(PASSED).with_suffix(".failed"), "a") as file:
-            print(f"FAILED {report.nodeid}", report.longreprtext, *(text for _, text in report.sections), sep="\n", file=file)
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items):
+    """The tests of a file share a cluster. So they run in one process, unless they name a group themselves."""
+    items.sort(key=lambda item: (*LONGEST, item.path.name).index(item.path.name))
+    for item in items:
+        if not item.get_closest_marker("xdist_group"):
+            item.add_marker(pytest.mark.xdist_group(item.path.stem))
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -66,49 +39,26 @@ def pytest_runtest_makereport(item, call):
             return
 
 
-@pytest.fixture(scope="session")
-def lab():
-    """A cluster of three nodes with a workload. These variables change it:
+@pytest.fixture(scope="module")
+def release():
+    return "bookworm"
 
-    PCMK_KPATCH_PRODUCT   the installed tree of the product to put on the nodes
-    PCMK_KPATCH_RELEASE   the nodes' Debian release, or one for each node, separated by commas (default: bookworm)
-    PCMK_KPATCH_LAB_NAME  the name of the lab, so that two test runs can go on at the same time (default: pytest)
-    PCMK_KPATCH_LAB_KEEP  keep the lab after the tests. To look at it: `lab status --name pytest`
-    """
-    with brought_up(os.environ.get("PCMK_KPATCH_PRODUCT") or None) as lab:
+
+@pytest.fixture(scope="module")
+def lab(request, release):
+    """A cluster with a workload. It has three nodes, unless the file sets NODES."""
+    with brought_up(getattr(request.module, "NODES", 3), release=release) as lab:
         yield lab
 
 
-@contextmanager
-def brought_up(product, own: str = "", nodes: int = 3):
-    """Starts a lab, and stops it after its last use. own: a suffix for its name, if a module needs a second lab."""
-    with held(Lab(f"{os.environ.get('PCMK_KPATCH_LAB_NAME') or 'pytest'}{own}"[-12:])) as lab:
-        lab.up(nodes=nodes, product=product, release=os.environ.get("PCMK_KPATCH_RELEASE") or "bookworm")
-        yield lab
-
-
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def rollout(lab):
-    """The agent, defined on the lab's cluster, with every node patched."""
-    if not os.environ.get("PCMK_KPATCH_PRODUCT"):
-        raise RuntimeError("set PCMK_KPATCH_PRODUCT to a tree of `make install DESTDIR=…`: see README.md")
+    """The agent, defined on that cluster, with every node patched."""
     rollout = Rollout(lab)
-    for index in rollout.nodes:
-        # Remove what the lab's own tests left. The product must not load their harmful patches, and their log has loads
-        # on nodes with active resources that the product did not cause.
-        lab.kernel_reset(index)
-        lab.on(index, "rm -rf /usr/lib/kpatch /var/lib/kpatch /var/log/lab-kernel.log")
     rollout.define(**PARAMETERS)
     rollout.install_patch()
     rollout.wait_done()
     return rollout
-
-
-@pytest.fixture(scope="session")
-def two_nodes():
-    """A cluster of two nodes with the product. Its tests define the agent, with `use`."""
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="2", nodes=2) as lab:
-        yield Rollout(lab)
 
 
 @pytest.fixture
@@ -116,16 +66,3 @@ def healed(rollout):
     """Repairs the cluster after the test."""
     yield
     rollout.heal()
-
-
-@pytest.fixture
-def pinned(rollout):
-    """A resource that can run only on node3."""
-    lab = rollout.lab
-    lab.on(1, "pcs resource create pinned ocf:pacemaker:Dummy && pcs constraint location pinned prefers node3 && "
-              "pcs constraint location pinned avoids node1 node2", timeout=120)
-    lab.wait_until("the resource runs", lambda: rollout.active()["pinned"][0] == 1)
-    lab.wait_until("the cluster is idle", lab.idle)
-    yield "pinned"
-    lab.on(1, ["pcs", "resource", "delete", "pinned", "--force"], timeout=120)
-    lab.wait_until("the cluster is idle", lab.idle)

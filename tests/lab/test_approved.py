@@ -1,12 +1,11 @@
 """Two clusters, one after the other: the first is updated and approves, and the second follows its file."""
 
 import json
-import os
 from datetime import datetime, timedelta, timezone
 
 import pytest
 
-from conftest import PARAMETERS, brought_up
+from clusters import PARAMETERS, brought_up
 from rollout import Rollout
 from updates import SignedRepository, Updates, release_of
 
@@ -47,7 +46,7 @@ def roll_out_patch(updates, number: int, behaviour: str = ""):
 @pytest.fixture(scope="module")
 def files(repository):
     """What the test cluster approves after its update, and after a patch that follows a bad one."""
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="test", nodes=2) as lab:
+    with brought_up(nodes=2) as lab:
         updates = prepared(lab, repository)
         rollout = updates.rollout
         rollout.define(**SETTINGS)
@@ -71,7 +70,7 @@ def files(repository):
 @pytest.fixture(scope="module")
 def production(repository, files):
     """Its repository has moved on, and it has a package that the test cluster lacks."""
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="prod", nodes=2) as lab:
+    with brought_up(nodes=2) as lab:
         updates = prepared(lab, repository, "own")
         repository.add(*repository.kernel("362.18.1"), repository.patch(NEW, 4)[1])
         updates.offer(app=3, lib=3, extra=3, own=3)

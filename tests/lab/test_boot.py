@@ -1,10 +1,9 @@
 """With the real systemd: a node is only rebooted if it comes back, and only drained if its volumes become free."""
 
-import os
 
 import pytest
 
-from conftest import PARAMETERS, brought_up
+from clusters import PARAMETERS, brought_up
 from rollout import Rollout
 from updates import SignedRepository, Updates, release_of
 
@@ -32,7 +31,7 @@ systemctl enable shop.socket
 def rollout():
     """Two nodes whose reboot is due, but held."""
     repository = SignedRepository()
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="boot", nodes=2) as lab:
+    with brought_up(nodes=2) as lab:
         rollout = Rollout(lab)
         repository.add(*repository.kernel(NEW))
         Updates(rollout, repository).prepare()

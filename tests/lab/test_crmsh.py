@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from conftest import PARAMETERS
+from clusters import PARAMETERS
 
 CONFIGURATION = Path(__file__).resolve().parents[2] / "docs/configuration.md"
 

@@ -2,12 +2,11 @@
 their patch at once. The tests continue each other."""
 
 import json
-import os
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from nodelab import Lab, held
+from clusters import brought_up
 from packages import KERNEL, Repository
 from rhel import give_real_kpatch
 from rollout import Observer, Rollout
@@ -19,8 +18,7 @@ UNSAFE = {"kpatch.unguarded", "kpatch.not-excluded", "kpatch.triggers-unknown"}
 
 @pytest.fixture(scope="module")
 def rollout():
-    with held(Lab(f"{os.environ.get('PCMK_KPATCH_LAB_NAME') or 'pytest'}dnf"[-12:])) as lab:
-        lab.up(nodes=2, remotes=1, product=os.environ["PCMK_KPATCH_PRODUCT"], release=os.environ.get("PCMK_KPATCH_RELEASE") or "bookworm")
+    with brought_up(nodes=2, remotes=1) as lab:
         yield Rollout(lab)
 
 

@@ -1,13 +1,12 @@
 """docs/getting-started.md on new clusters, with default parameters: every command is run as written, in the same order."""
 
-import os
 import re
 import time
 
 import pytest
 
 import documents
-from conftest import brought_up
+from clusters import brought_up
 from rollout import Rollout
 
 
@@ -33,9 +32,9 @@ class Reader:
             assert command.startswith("dnf ") or "patch=package" in command, f"not run: {command}"
 
 
-@pytest.mark.parametrize("nodes", [2, 3])
+@pytest.mark.parametrize("nodes", [2, pytest.param(3, marks=pytest.mark.qualify)])
 def test_every_command_of_getting_started(nodes):
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], f"start{nodes}", nodes) as lab:
+    with brought_up(nodes) as lab:
         walk(Rollout(lab))
 
 

@@ -1,11 +1,10 @@
 """The hook on two nodes: around a patch, and on request with the real apt. The tests continue each other."""
 
 import json
-import os
 
 import pytest
 
-from conftest import PARAMETERS, brought_up
+from clusters import PARAMETERS, brought_up
 from rollout import Rollout
 from updates import Updates
 
@@ -42,7 +41,7 @@ systemctl start far
 
 @pytest.fixture(scope="module")
 def rollout():
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="hook", nodes=2) as lab:
+    with brought_up(nodes=2) as lab:
         rollout = Rollout(lab)
         for index in rollout.nodes:
             lab.on(index, "cat >/usr/local/sbin/hook && chmod 755 /usr/local/sbin/hook", stdin=HOOK)

@@ -17,6 +17,8 @@ from rollout_shared import OTHER, OTHER_POINT, WRITER_PID, SharedRollout
 from test_check import check
 from test_kernel_rollout import boots, fenced, wait_back
 
+pytestmark = pytest.mark.qualify
+
 RELEASE = os.environ.get("PCMK_KPATCH_GFS2_RELEASE") or "bookworm"
 UNMANAGED = "no cluster resource on node2 manages it"
 

@@ -9,6 +9,8 @@ from kernlab import KernLab
 from nodelab import held
 from rollout_kernel import KernelRollout
 
+pytestmark = pytest.mark.qualify
+
 LOADERS = ["kernel", "kpatch"]
 
 both = pytest.mark.parametrize("loader", LOADERS, indirect=True)

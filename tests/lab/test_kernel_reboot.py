@@ -13,6 +13,8 @@ from nodelab import held
 from rollout import Observer
 from rollout_kernel import RebootRollout
 
+pytestmark = pytest.mark.qualify
+
 RELEASE = "bookworm"
 UNBOOTABLE = "Unable to mount root fs"
 

@@ -9,6 +9,8 @@ from nodelab import held
 from rollout import Observer
 from rollout_kernel import KernelRollout
 
+pytestmark = pytest.mark.qualify
+
 RELEASE = os.environ.get("PCMK_KPATCH_ROLLOUT_RELEASE") or "trixie"
 
 

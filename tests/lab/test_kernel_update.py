@@ -17,6 +17,8 @@ from nodelab import held
 from rollout import Observer
 from rollout_kernel import RebootRollout
 
+pytestmark = pytest.mark.qualify
+
 RELEASE = "trixie"
 
 # Each node has a service that prefers it, so both nodes must take one back.

@@ -1,4 +1,4 @@
-"""A cluster with two consecutive releases, as during an upgrade. PCMK_KPATCH_RELEASE names one for each node."""
+"""A cluster with two consecutive releases, as during an upgrade."""
 
 import json
 import xml.etree.ElementTree as ET
@@ -9,6 +9,12 @@ from nodelab.rootfs import RELEASES
 from rollout import Observer
 
 pytestmark = pytest.mark.usefixtures("healed")
+
+
+@pytest.fixture(scope="module", params=["bullseye,bookworm,bookworm", "bookworm,bookworm,trixie"])
+def release(request):
+    """Pacemaker 2.0.5 beside 2.1.5, and 2.1.5 beside 3.0.0."""
+    return request.param
 
 
 def releases(lab):
@@ -36,10 +42,6 @@ def plan(lab, asked, node):
     shown = lab.on(asked, ["pcmk-kpatch", "plan", "--json", "--node", f"node{node}"], check=False, timeout=120)
     assert shown.exit_code in (0, 1, 2), shown.stderr
     return next(n for n in json.loads(shown.stdout)["nodes"] if n["name"] == f"node{node}")
-
-
-def test_the_lab_is_a_mixture(lab):
-    assert len(set(releases(lab).values())) > 1, "PCMK_KPATCH_RELEASE must name one release for each node, separated by commas"
 
 
 def test_the_dc_is_of_the_oldest_release(lab):
@@ -120,6 +122,7 @@ def test_all_nodes_are_patched(rollout):
     assert len(lab.fences()) == fences, "no node was fenced"
 
 
+@pytest.mark.qualify
 def test_a_new_node_that_loses_its_power_in_the_load_comes_back(rollout):
     lab = rollout.lab
     index = newest(lab)
@@ -135,6 +138,7 @@ def test_a_new_node_that_loses_its_power_in_the_load_comes_back(rollout):
     assert rollout.module.name in lab.on(index, ["pcmk-kpatch", "quarantine"]).stdout
 
 
+@pytest.mark.qualify
 def test_a_run_survives_the_loss_of_the_dc(rollout):
     """The DC stops, as for its own upgrade. The last node of the oldest release cannot join the others again."""
     lab = rollout.lab

@@ -3,12 +3,12 @@ primary before the replica has all of its data, and our hook only lets an old pr
 
 Each test begins where the one before it has ended."""
 
-import os
 import re
 
 import pytest
 
-from nodelab import Lab, held
+from clusters import brought_up
+from nodelab import Lab
 from nodelab.network import SUBNET, address
 from nodelab.rootfs import Tree, node_tree
 from rollout import Rollout
@@ -101,9 +101,8 @@ class Database:
 
 @pytest.fixture(scope="module")
 def rollout():
-    with held(Lab(f"{os.environ.get('PCMK_KPATCH_LAB_NAME') or 'pytest'}pg"[-12:])) as lab:
-        lab.up(nodes=2, resources=False, product=os.environ["PCMK_KPATCH_PRODUCT"],
-               tree=lambda release: Tree(f"postgresql-{release}", release, ("postgresql",), parent=node_tree(release)))
+    with brought_up(nodes=2, resources=False,
+                    tree=lambda release: Tree(f"postgresql-{release}", release, ("postgresql",), parent=node_tree(release))) as lab:
         for index in (1, 2):
             lab.on(index, PREPARE)
         lab.on(1, FIRST, timeout=120)

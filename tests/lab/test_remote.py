@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from nodelab import Lab, held
+from clusters import brought_up
 from rollout import Observer, Rollout
 
 REMOTE = 3
@@ -19,8 +19,7 @@ EXECUTOR = "OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=kpatch PCMK_service=pace
 @pytest.fixture(scope="module")
 def far():
     """Two members and a remote node, with the agent on all three, and a resource that prefers the remote node."""
-    with held(Lab(f"{os.environ.get('PCMK_KPATCH_LAB_NAME') or 'pytest'}far"[-12:])) as lab:
-        lab.up(nodes=2, remotes=1, product=os.environ["PCMK_KPATCH_PRODUCT"], release=os.environ.get("PCMK_KPATCH_RELEASE") or "bookworm")
+    with brought_up(nodes=2, remotes=1) as lab:
         operations = "op start timeout=90s op stop timeout=90s op monitor interval=30s timeout=90s"
         lab.on(1, f"pcs resource create desk ocf:pacemaker:Dummy {operations} && pcs constraint location desk prefers {NAME}=INFINITY", timeout=120)
         rollout = Rollout(lab)

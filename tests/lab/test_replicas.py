@@ -1,11 +1,11 @@
 """Two nodes with a real Redis and a real MariaDB, run by ocf:heartbeat:redis and ocf:heartbeat:mysql. Their agents let
 the cluster promote a replica however far behind it is, so the node of the primary asks the database itself."""
 
-import os
 
 import pytest
 
-from nodelab import Lab, held
+from clusters import brought_up
+from nodelab import Lab
 from nodelab.rootfs import Tree, node_tree
 from rollout import Rollout
 
@@ -58,9 +58,8 @@ def wait_until_caught_up(lab: Lab) -> None:
 
 @pytest.fixture(scope="module")
 def rollout():
-    with held(Lab(f"{os.environ.get('PCMK_KPATCH_LAB_NAME') or 'pytest'}db"[-12:])) as lab:
-        lab.up(nodes=2, resources=False, product=os.environ["PCMK_KPATCH_PRODUCT"],
-               tree=lambda release: Tree(f"databases-{release}", release, ("mariadb-server", "redis-server"), parent=node_tree(release)))
+    with brought_up(nodes=2, resources=False,
+                    tree=lambda release: Tree(f"databases-{release}", release, ("mariadb-server", "redis-server"), parent=node_tree(release))) as lab:
         for index in (1, 2):
             lab.on(index, PREPARE, timeout=180)
         lab.on(1, CLUSTER, timeout=300)

@@ -10,8 +10,9 @@ from pathlib import Path
 
 import pytest
 
+from clusters import EACH_RELEASE
 from nodelab.command import run
-from nodelab.rootfs import RELEASES, ensure_base
+from nodelab.rootfs import ensure_base
 from packages import KERNEL, NAME, build_base, build_patch, build_product
 from repositories import SignedFolder, settings
 from rhel import give_real_kpatch, set_up_dnf
@@ -112,7 +113,7 @@ class Root:
         return tuple([int(name.removesuffix(".ko").rpartition("-")[2]) for name in some] for some in names)
 
 
-@pytest.fixture(params=RELEASES)
+@pytest.fixture(params=EACH_RELEASE)
 def root(request, built, server, tmp_path):
     try:
         root = Root(tmp_path, request.param, built, server)

@@ -1,12 +1,11 @@
 """The command update on three nodes, with the real dnf and rpm, and a signed repository. The tests continue each other."""
 
 import json
-import os
 import re
 
 import pytest
 
-from conftest import PARAMETERS, brought_up
+from clusters import PARAMETERS, brought_up
 from rollout import Observer, Rollout
 from updates import DOWNLOADS, SignedRepository, Updates, release_of
 
@@ -21,7 +20,7 @@ REPLACE_US = f"cp {LIBEXEC}/pcmk-kpatch {LIBEXEC}/new; mv {LIBEXEC}/new {LIBEXEC
 @pytest.fixture(scope="module")
 def updates():
     repository = SignedRepository()
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="up") as lab:
+    with brought_up() as lab:
         updates = Updates(Rollout(lab), repository)
         updates.prepare(*(repository.program(name, 1) for name in ("app", "lib", "driver", "pacemaker", "pcmk-kpatch")))
         updates.rollout.define(**PARAMETERS)

@@ -3,16 +3,17 @@
 The last month is now, so the packages of the others have earlier dates."""
 
 import json
-import os
 
 import pytest
 
 from advisories import advisory
-from conftest import PARAMETERS, brought_up
+from clusters import PARAMETERS, brought_up
 from packages import family_of
 from rhel import give_real_kpatch
 from rollout import Observer, Rollout
 from updates import SignedRepository, Updates, dist_of, release_of
+
+pytestmark = pytest.mark.qualify
 
 FIRST = Updates.KERNEL
 CVE_1, CVE_2, CVE_3, CVE_4 = (f"CVE-2024-100{number}" for number in range(1, 5))
@@ -100,7 +101,7 @@ class Year:
 @pytest.fixture(scope="module")
 def whole_year():
     repository = SignedRepository()
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="year", nodes=2) as lab:
+    with brought_up(nodes=2) as lab:
         updates = Updates(Rollout(lab), repository)
         for index in updates.rollout.nodes:
             give_real_kpatch(lab.disk(index))

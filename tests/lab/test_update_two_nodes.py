@@ -1,12 +1,11 @@
 """The command update fails on a cluster of two nodes. The tests continue each other."""
 
-import os
 import shutil
 
 import pytest
 
 from advisories import advisory
-from conftest import PARAMETERS, brought_up
+from clusters import PARAMETERS, brought_up
 from rollout import Rollout
 from updates import DOWNLOADS, SignedRepository, Updates
 
@@ -14,7 +13,7 @@ from updates import DOWNLOADS, SignedRepository, Updates
 @pytest.fixture(scope="module")
 def updates():
     repository = SignedRepository()
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own="u2", nodes=2) as lab:
+    with brought_up(nodes=2) as lab:
         updates = Updates(Rollout(lab), repository)
         updates.prepare(*(repository.program(name, 1) for name in ("app", "lib")))
         updates.rollout.define(**PARAMETERS)

@@ -30,7 +30,7 @@ TOOL_PACKAGES = (
     # To make more trees, for nodes of other releases and for emulated machines. To run these machines.
     "mmdebstrap", "qemu-system-x86", "qemu-utils", "e2fsprogs", "zstd",
     # To run the tests in Python.
-    "python3-pytest", "strace",
+    "python3-pytest", "python3-pytest-xdist", "python3-pytest-instafail", "strace",
     # To make packages of live patches, and repositories for dnf. To lock the version of a package.
     "createrepo-c", "gpg", "gpgconf", "gpg-agent", "dnf-plugins-core",
     # promtool, and Prometheus and node_exporter to read our metrics.
