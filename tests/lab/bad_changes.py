@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import os
 from contextlib import contextmanager
 
-from conftest import brought_up
+from clusters import brought_up
 from rollout import Rollout
-from updates import SignedRepository, Updates, release_of
+from updates import SignedRepository, Updates
 
 # It is shorter than the interval of db's monitor.
 SOAK = "20s"
@@ -62,8 +61,7 @@ class BadChanges(Updates):
     def bad_patch(self, harm: str):
         name = f"kpatch_5_14_0_362_8_1_1_{self.rollout.next_number() + 1}"
         self._arm(STRIKES.replace("HARM", harm), f"grep -qsx 1 /sys/kernel/livepatch/{name}/enabled")
-        release = release_of(self.KERNEL)
-        assert self.rollout.install_patch(vermagic=release, where=f"usr/lib/kpatch/{release}").name == name
+        assert self.install_patch().name == name
 
     def bad_update(self, version: int, script: str) -> None:
         self._arm(script, f"[ -d /usr/share/lab/app-{version}-1 ]")
@@ -115,7 +113,7 @@ class BadChanges(Updates):
 @contextmanager
 def cluster(nodes: int):
     repository = SignedRepository()
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], own=f"b{nodes}", nodes=nodes) as lab:
+    with brought_up(nodes=nodes) as lab:
         changes = BadChanges(Rollout(lab), repository)
         changes.prepare(repository.program("app", 1))
         for index in changes.rollout.nodes:

@@ -67,6 +67,11 @@ class Updates:
             self.lab.on(index, ["rpm", "--install", "--nopre", "--nopost", "--nodeps", *(f"/srv/updates/{file.name}" for file in base)], timeout=300)
             self.lab.on(index, "mkdir /etc/lab-scriptlets && systemctl enable --now lab-boot.service")
 
+    def install_patch(self):
+        """A patch for the kernel that prepare() has installed, as a file."""
+        release = release_of(self.KERNEL)
+        return self.rollout.install_patch(vermagic=release, where=f"usr/lib/kpatch/{release}")
+
     def publish(self, nodes=None) -> None:
         for index in nodes or self.rollout.nodes:
             self.repository.publish(self.lab, index)

@@ -82,10 +82,6 @@ def start_cluster(stage, node: int) -> None:
     stage.undone(f"start {node}")
 
 
-def restart_cluster(stage, node: int) -> None:
-    stage.lab.on(node, "systemctl stop pacemaker; systemctl restart corosync; systemctl start pacemaker", timeout=240)
-
-
 def break_tool(stage, node: int, tool: str, way: str = "hang") -> None:
     script = BAD_TOOL % (BAD_WAYS[way].replace("%s", tool), tool)
     stage.lab.on(node, f"cp -n /usr/sbin/{tool} /root/real-{tool}; cat > /root/bad-{tool}; chmod 755 /root/bad-{tool}; "
@@ -189,39 +185,10 @@ def push_cib(stage, node: int) -> None:
         stage.lab.on(node, f"cat > /root/old-cib.xml; cibadmin --replace {scope} --xml-file /root/old-cib.xml", stdin=text)
 
 
-def install_product(stage, _node: int) -> None:
-    """Installs the product on every node again. Like an upgrade, this replaces files by new ones of the same name."""
-    stage.install_product()
-
-
-def person(stage, node: int, command: str, exit_code: int = 0) -> None:
-    """Runs a command of the product, as an administrator would."""
-    shown = stage.lab.on(node, f"pcmk-kpatch {command}", check=False, timeout=240)
-    if shown.exit_code != exit_code:
-        stage.laws.broken(8, f"node{node}: pcmk-kpatch {command}: exit code {shown.exit_code}, expected {exit_code}: {shown.stderr.strip()[-200:]}")
-
-
-def offer_patch(stage, node: int) -> None:
-    """Installs the same patch on this node, too."""
-    stage.offer(node)
-
-
-def kernel(stage, node: int, **settings: str) -> None:
-    stage.lab.kernel(node, **{name: str(value) for name, value in settings.items()})
-
-
-def trouble(stage, node: int, kind: str) -> None:
-    stage.lab.trouble(node, kind)
-
-
-def nothing(_stage, _node: int) -> None:
-    """Does nothing. The step only waits for its condition."""
-
-
 VOCABULARY = {word.__name__.replace("_", "-"): word for word in (
     kill, kill_operation, power_off, services_return,
-    boot, cut, mend, stop_cluster, start_cluster, restart_cluster, break_tool, mend_tool, fill_disk, free_disk,
-    read_only, writable, clock_ready, clock_step, admin, keep_cib, push_cib, install_product, person, offer_patch, kernel, trouble, nothing)}
+    boot, cut, mend, stop_cluster, start_cluster, break_tool, mend_tool, fill_disk, free_disk,
+    read_only, writable, clock_ready, clock_step, admin, keep_cib, push_cib)}
 
 
 def carry_out(stage, step) -> None:

@@ -16,7 +16,7 @@ from .stage import Outcome
 class Figures:
     """The file is written after every scenario, so that an interrupted campaign has its figures, too.
 
-    It keeps the results of earlier runs with the same binary until a scenario runs again. Several parts of the campaign can
+    It keeps the results of earlier runs with the same binary until a scenario runs again. Several clusters of the campaign can
     write to it at the same time."""
 
     def __init__(self, name: str, binary: Path):
@@ -57,9 +57,3 @@ class Figures:
             "looks_at_the_laws": sum(outcome.looks for outcome in all_of_them),
             "seconds": round(sum(outcome.seconds for outcome in all_of_them)),
         }
-
-    def words(self) -> str:
-        totals = self.totals()
-        return (f"{totals['scenarios']} scenarios, {totals['law_violations']} law violations in {totals['looks_at_the_laws']} checks, "
-                f"{totals['runs_ended']} runs ended, {totals['fences_by_us']} fences caused by us "
-                f"({totals['fences_by_scenarios']} by the scenarios), {totals['resources_lost']} resources lost: {self.path}")

@@ -72,6 +72,34 @@ def hold(wanted, seconds):
     sys.exit(f"the phase {wanted} never came")
 
 
+def kill_in_each(*phases):
+    """Kills the worker once in each phase, and prints the phase in the journal at each kill."""
+    wanted, end = 0, time.monotonic() + 900
+    while wanted < len(phases):
+        if time.monotonic() > end:
+            sys.exit(f"the phase {phases[wanted]} never came")
+        if wanted == len(phases) - 1 and phase() == "none":
+            return
+        pid = worker() if said(phases[wanted]) else None
+        if pid is None:
+            time.sleep(0.002)
+            continue
+        # In its last phase, the run may end before the signals.
+        try:
+            os.kill(pid, signal.SIGSTOP)
+            found = phase()
+            os.kill(pid, signal.SIGKILL)
+        except ProcessLookupError:
+            return
+        if found == "none":
+            return
+        print(found)
+        while os.path.exists(f"/proc/{pid}"):
+            time.sleep(0.01)
+        # The worker may have passed the phase that it reported last. The next one continues at the phase in the journal.
+        wanted = max(wanted, phases.index(found) if found in phases else wanted) + 1
+
+
 def kill(name, number):
     """Sends a signal to every process whose program has that name. "worker" is the process of the run."""
     if name == "worker":
@@ -112,4 +140,4 @@ def daemons():
 
 
 if __name__ == "__main__":
-    {"hold": hold, "kill": kill, "strike": strike, "daemons": daemons}[sys.argv[1]](*sys.argv[2:])
+    {"hold": hold, "kill-in-each": kill_in_each, "kill": kill, "strike": strike, "daemons": daemons}[sys.argv[1]](*sys.argv[2:])

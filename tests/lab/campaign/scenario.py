@@ -6,6 +6,8 @@ import tomllib
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from . import conditions, faults, works
+
 FOLDER = Path(__file__).resolve().parent / "scenarios"
 
 ENDS = ("patched", "halted", "parked", "unpatched")
@@ -51,8 +53,8 @@ class Scenario:
     title: str
     about: str
     nodes: int
-    # The nodes on which a patch is due: "not-dc", "dc" or "all". With "all", the steps begin at the first load.
-    patch: str
+    # What the run does: a word of works.py.
+    work: str
     policy: dict
     kernel: dict
     kpatch: bool
@@ -62,6 +64,10 @@ class Scenario:
     heal: tuple
     after: tuple
     expect: Expected
+
+    @property
+    def needs_packages(self) -> bool:
+        return works.VOCABULARY[self.work].needs_packages
 
     @property
     def measures_downtime(self) -> bool:
@@ -93,7 +99,7 @@ def _scenario(name: str, given: dict) -> Scenario:
     expect = given.pop("expect")
     made = Scenario(
         name=name, title=given.pop("title"), about=given.pop("about"),
-        nodes=run.pop("nodes", 3), patch=run.pop("patch", "not-dc"), policy=run.pop("policy", {}), kernel=run.pop("kernel", {}),
+        nodes=run.pop("nodes", 3), work=run.pop("work", "patch"), policy=run.pop("policy", {}), kernel=run.pop("kernel", {}),
         kpatch=run.pop("kpatch", True), timeout=run.pop("timeout", PATIENCE),
         **{part: tuple(_step(step) for step in given.pop(part, [])) for part in ("prepare", "fault", "heal", "after")},
         expect=Expected(**{key: tuple(value) if isinstance(value, list) else value for key, value in expect.items()}))
@@ -102,8 +108,8 @@ def _scenario(name: str, given: dict) -> Scenario:
             raise BadScenario(f"unknown: {', '.join(leftover)}")
     if not made.expect.end or any(end not in ENDS for end in made.expect.end):
         raise BadScenario(f"end: it must be a list of {', '.join(ENDS)}")
-    if made.patch not in ("not-dc", "dc", "all"):
-        raise BadScenario(f"patch = {made.patch!r}")
+    if made.work not in works.VOCABULARY:
+        raise BadScenario(f"work = {made.work!r}: use one of {', '.join(works.VOCABULARY)}")
     for role in (*made.expect.fences, *made.expect.standby):
         if role not in ROLES[:3]:
             raise BadScenario(f"{role!r} is not one of {', '.join(ROLES[:3])}")
@@ -111,7 +117,6 @@ def _scenario(name: str, given: dict) -> Scenario:
 
 
 def _step(given: dict) -> Step:
-    from . import conditions, faults
     step = Step(given.pop("do"), given.pop("node", "running"), given.pop("when", {}), given)
     if step.do not in faults.VOCABULARY:
         raise BadScenario(f"do = {step.do!r}: use one of {', '.join(sorted(faults.VOCABULARY))}")

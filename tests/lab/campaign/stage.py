@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 import time
 from dataclasses import dataclass, field
 
+from clusters import PARAMETERS
 from nodelab.errors import LabError
-from rollout import NEWEST_IN_FORCE, Rollout
+from rollout import NEWEST_IN_FORCE
+from updates import Updates
 
-from . import conditions, faults, inside
+from . import conditions, faults, inside, works
 from .laws import Laws
 from .scenario import Scenario
-
-# The agent's parameters. A scenario's policy adds to them.
-POLICY = {"retry_delay": "1s", "soak": "1s", "probation": "0s", "order": "node1,node2,node3"}
 
 # Before a run and between two attempts, all nodes are unpatched. So that end counts only after it has stayed the same
 # for this many seconds.
@@ -52,18 +50,20 @@ class Outcome:
 
 
 class Stage:
-    def __init__(self, rollout: Rollout, scenario: Scenario):
-        self.rollout = rollout
-        self.lab = rollout.lab
+    def __init__(self, updates: Updates, scenario: Scenario):
+        self.updates = updates
+        self.rollout = updates.rollout
+        self.lab = updates.lab
+        self.work = works.VOCABULARY[scenario.work](self)
         self.scenario = scenario
         self.roles: dict = {}
-        self.laws = Laws(rollout, scenario.expect.orphan_seconds)
+        self.laws = Laws(self.rollout, scenario.expect.orphan_seconds)
         self.kept_cib = ""
         self.before: dict = {}
         # When a node lost power, and crm_mon's output right before that.
         self.power_lost = 0.0
         self.last_view = None
-        self.offered: set = set()
+        self.offered: list = []
         self._undo: dict = {}
         self._held: set = set()
         self._fences_before = 0
@@ -108,13 +108,6 @@ class Stage:
     def said(self, node: int) -> str:
         return self.lab.on(node, ["journalctl", "--no-pager", "-o", "cat", "-u", "pcmk-kpatch*", "--since", f"@{self._began:.0f}"]).stdout
 
-    def install_product(self) -> None:
-        self.lab.product(os.environ["PCMK_KPATCH_PRODUCT"])
-
-    def offer(self, node: int) -> None:
-        self.offered.add(node)
-        self.lab.put_module(node, self.rollout.module)
-
     # The end.
 
     def phases(self) -> dict:
@@ -145,7 +138,7 @@ class Stage:
             return "halted"
         if token != "free":
             return ""
-        if all(self.patched(node) for node in self.offered):
+        if all(self.work.is_done(node) for node in self.offered):
             return "patched"
         # Before its next attempt, a node gives the others time to notice their patch.
         states = [a.get("value") for a in self.lab.crm_mon().iter("attribute") if a.get("name") == "kpatch-state"]
@@ -164,7 +157,7 @@ class Stage:
             # A scenario may stop the agent, so it does not count as a lost resource.
             self.before.pop("kpatch", None)
             with self.laws:
-                self._begin()
+                self.offered = self.work.begin(self.roles["running"])
                 self._steps(self.scenario.fault)
                 self._steps(self.scenario.heal)
                 self._await_end()
@@ -183,9 +176,7 @@ class Stage:
         scenario, lab = self.scenario, self.lab
         lab.wait_until("the cluster is idle, without a run", lambda: self._at_rest(), 120)
         dc = int(lab.crm_mon().find("summary/current_dc").get("name")[4:])
-        others = [node for node in self.rollout.nodes if node != dc]
-        running = dc if scenario.patch == "dc" else others[-1]
-        self.roles = {"running": running, "dc": dc}
+        self.roles = {"running": self.work.choose_running(dc), "dc": dc}
         self.roles["bystander"] = self._bystander()
         if scenario.policy:
             self.rollout.change(**scenario.policy)
@@ -208,24 +199,12 @@ class Stage:
     def _at_rest(self) -> bool:
         return set(self.phases().values()) <= {"none", "acquire"} and self.rollout.token() == "free" and self.lab.idle()
 
-    def _begin(self) -> None:
-        self.offered = set(self.rollout.nodes) if self.scenario.patch == "all" else {self.roles["running"]}
-        self.rollout.install_patch(nodes=sorted(self.offered))
-        if self.scenario.patch == "all":
-            # The first node with the token may be refused, so only a load shows which node runs.
-            self.roles["running"] = self.lab.wait_until("a node loads the patch", self._node_that_loads, 240, interval=0.1)
-            self.roles["bystander"] = self._bystander()
-
-    def _node_that_loads(self) -> int:
-        return next((node for node in self.rollout.nodes if self.rollout.insertions(node)), 0)
-
     def _steps(self, steps: tuple) -> None:
         for step in steps:
-            node = self.nodes_of(step.node)[0]
             if step.when:
                 self.let_go()
             for name, wanted in step.when.items():
-                conditions.VOCABULARY[name](self, node, wanted)
+                conditions.VOCABULARY[name](self, wanted)
             faults.carry_out(self, step)
         self.let_go()
 
@@ -351,7 +330,7 @@ class Stage:
             if self.phases()[node] == "parked":
                 lab.on(node, ["pcmk-kpatch", "abort"], timeout=120)
         if self.scenario.policy:
-            rollout.change(**{**{name: "" for name in self.scenario.policy}, **POLICY})
+            rollout.change(**{**{name: "" for name in self.scenario.policy}, **PARAMETERS})
         lab.on(lab.running()[0], ["pcs", "resource", "cleanup"], check=False, timeout=90)
         # After a failure, resume the rollout. The kernel works now. A run that has not ended may still fail first.
         lab.wait_until("every node is patched and back in service",
