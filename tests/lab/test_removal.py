@@ -1,23 +1,20 @@
-"""dpkg removes the real package from nodes on which the agent is started. No node is fenced because of that. After the
-next installation, the agent runs again.
-
-tests/build-releases builds the package. It is this.deb in the folder PCMK_KPATCH_RELEASES."""
+"""dpkg removes or replaces the real package on nodes on which the agent is started. No node is fenced because of that. After the
+next installation, the agent runs again."""
 
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from conftest import PARAMETERS, brought_up
+from clusters import PARAMETERS, brought_up, install
 from rollout import Rollout
-from test_upgrade import install
 
 
 @pytest.fixture(scope="module")
 def rollout():
-    with brought_up(None, own="rm") as lab:
+    with brought_up(product=None) as lab:
         rollout = Rollout(lab)
         for index in rollout.nodes:
-            install(lab, index, "this")
+            install(lab, index)
         rollout.define(**PARAMETERS)
         rollout.install_patch()
         rollout.wait_done()
@@ -57,7 +54,7 @@ def test_on_one_node(rollout):
     lab.on(1, ["crm_resource", "--refresh"], timeout=120)
     started(rollout, 2)
     assert lab.crm_mon().findall("failures/failure") == []
-    install(lab, 2, "this")
+    install(lab, 2)
     assert constraints(lab) == []
     started(rollout, 3)
 
@@ -69,7 +66,7 @@ def test_deleting_the_constraint_by_hand_fences_no_node(rollout):
     # The cluster probes the agent on node2, and finds that it is not installed.
     lab.wait_until("the cluster has probed node2", lambda: "not installed" in lab.on(1, ["crm_mon", "-1r"]).stdout, 60)
     started(rollout, 2)
-    install(lab, 2, "this")
+    install(lab, 2)
     started(rollout, 3)
 
 
@@ -81,7 +78,7 @@ def test_on_all_nodes_at_once(rollout):
     assert len(constraints(lab)) == 3
     started(rollout, 0)
     with ThreadPoolExecutor() as pool:
-        list(pool.map(lambda index: install(lab, index, "this"), rollout.nodes))
+        list(pool.map(lambda index: install(lab, index), rollout.nodes))
     assert constraints(lab) == []
     started(rollout, 3)
 
@@ -93,7 +90,7 @@ def test_while_the_cluster_is_stopped_on_that_node(rollout):
     lab.on(3, ["pcs", "cluster", "start"], timeout=180)
     lab.wait_until("node3 is back", lambda: lab.online(3), 120)
     started(rollout, 2)
-    install(lab, 3, "this")
+    install(lab, 3)
     started(rollout, 3)
 
 
@@ -101,7 +98,7 @@ def test_installed_again_while_the_cluster_is_stopped_on_that_node(rollout):
     lab = rollout.lab
     assert remove(lab, 3).ok
     lab.on(3, ["pcs", "cluster", "stop"], timeout=180)
-    install(lab, 3, "this")
+    install(lab, 3)
     lab.on(3, ["pcs", "cluster", "start"], timeout=180)
     lab.wait_until("node3 is back", lambda: lab.online(3), 120)
     started(rollout, 2)
@@ -122,4 +119,19 @@ def test_a_cluster_that_does_not_stop_the_agent_keeps_the_package(rollout):
         assert lab.on(1, ["pcmk-kpatch", "--version"]).ok and constraints(lab) == []
     finally:
         lab.on(1, ["pcs", "property", "set", "maintenance-mode="])
+    started(rollout, 3)
+
+
+def test_an_upgrade_does_not_delay_services_that_leave_the_node(rollout):
+    lab = rollout.lab
+    history = "cibadmin --query --xpath \"//node_state[@uname='node2']//lrm_resource[starts-with(@id,'kpatch')]\""
+    lab.on(1, ["pcs", "node", "standby", "node2"])
+    try:
+        lab.wait_until("node2 is drained", lambda: lab.idle() and rollout.agents(busy=True) == 2, 120)
+        before = lab.on(1, history).stdout
+        install(lab, 2)
+        # A refresh would delete this history, and the cluster would plan all moves again.
+        assert lab.on(1, history).stdout == before
+    finally:
+        lab.on(1, ["pcs", "node", "unstandby", "node2"])
     started(rollout, 3)
