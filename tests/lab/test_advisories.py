@@ -5,6 +5,7 @@ import pytest
 from advisories import advisory
 from packages import KERNEL, Repository, build_empty_patch, build_kernel
 
+NODES = 2
 NEWER, NEXT_MINOR = "5.14.0-362.18.1.el9_3.x86_64", "5.14.0-427.13.1.el9_4.x86_64"
 # The changelog of the patch names it.
 FIXED = "CVE-2023-6817"
@@ -15,19 +16,12 @@ def repository(rollout):
     repository = Repository(rollout.lab)
     repository.prepare()
     repository.offer_other("something-else")
-    try:
-        yield repository
-    finally:
-        for index in rollout.nodes:
-            rollout.lab.kernel_reset(index)
-        rollout.change(patch="")
-        repository.undo()
-        rollout.install_patch()
-        rollout.heal()
+    yield repository
+    repository.undo()
 
 
 def wait_for_answer(rollout, answer):
-    rollout.lab.wait_until(f"every node answers {answer}", lambda: [node["answer"] for node in rollout.status()["reboots"]] == [answer] * 3, 120)
+    rollout.lab.wait_until(f"every node answers {answer}", lambda: [node["answer"] for node in rollout.status()["reboots"]] == [answer] * NODES, 120)
 
 
 def check_again(rollout):

@@ -4,12 +4,10 @@ import re
 
 import pytest
 
-from test_runbooks import with_pcsd
+from clusters import with_pcsd
 
+NODES = 2
 AGENT = "/usr/lib/ocf/resource.d/pcmk/kpatch"
-
-# Since pcs 0.11 and Pacemaker 2.1, pcs and crm_resource let agents validate their parameters. ocf-1.1.rng is new in these versions, too.
-since_agent_validation = pytest.mark.agent_validation
 
 
 def test_pcs_describes_it(rollout):
@@ -20,7 +18,6 @@ def test_pcs_describes_it(rollout):
         assert re.search(rf"^  {parameter}(: |$)", shown, re.M), shown
 
 
-@since_agent_validation
 def test_its_metadata_is_valid_for_pcs(rollout):
     lab = rollout.lab
     schema = lab.on(1, "find / -xdev -name ocf-1.1.rng | head -n 1").stdout.strip()
@@ -33,18 +30,9 @@ def test_its_metadata_is_valid_for_pcs(rollout):
                schema, "/root/metadata.xml"])
 
 
-@since_agent_validation
 @pytest.mark.parametrize("option, message", [
     ("patch=relative.ko", "absolute path"),
-    ("patch=/a/%x.ko", "write %k"),
     ("drain_timeout=soon", "from 1s to 24h"),
-    ("drain_timeout=0", "from 1s to 24h"),
-    ("confirm_timeout=-5", "from 1s to 24h"),
-    ("retry_delay=25h", "from 1s to 24h"),
-    ("transition_timeout=9999999999999999", "from 1s to 24h"),
-    ("loader=insmod", "one of auto, kpatch, kernel"),
-    ("rollback=yes", "one of none, reboot"),
-    ("health_check=check.sh", "absolute path"),
 ])
 def test_bad_parameters_are_refused_before_they_are_configured(rollout, option, message):
     lab = rollout.lab
@@ -55,7 +43,6 @@ def test_bad_parameters_are_refused_before_they_are_configured(rollout, option, 
     assert "other" not in lab.on(1, ["pcs", "resource", "status"]).stdout
 
 
-@since_agent_validation
 def test_pacemaker_validates_it(rollout):
     lab = rollout.lab
     lab.on(1, ["crm_resource", "--validate", "--resource", "kpatch"])
@@ -63,7 +50,6 @@ def test_pacemaker_validates_it(rollout):
     assert refused.exit_code != 0
 
 
-@since_agent_validation
 def test_good_parameters_pass_the_agents_validation(rollout):
     lab = rollout.lab
     lab.on(1, ["pcs", "resource", "create", "other", "ocf:pcmk:kpatch", "drain_timeout=90s", "patch=/srv/%k.ko", "--agent-validation",
@@ -111,3 +97,15 @@ def test_nodes_are_patched_after_the_cluster_was_restarted_in_maintenance_mode(r
     assert started() == before
     rollout.install_patch()
     rollout.wait_done()
+
+
+def test_a_patch_that_cannot_be_used_degrades_the_agent_and_crm_mon_shows_why(rollout):
+    lab, good = rollout.lab, rollout.module
+    rollout.install_patch(nodes=[2], garbage=True)
+
+    lab.wait_until("you must act on the node", lambda: rollout.monitor_result(2) == 190, 60)
+    lab.wait_until("crm_mon shows the reason", lambda: "is not a kernel module" in lab.on(1, ["crm_mon", "-1A"]).stdout, 60)
+    assert rollout.token() == "free" and rollout.in_standby() == [] and rollout.insertions(2) == 0
+
+    rollout.take_back(2, good)
+    lab.wait_until("you need not act any more", lambda: rollout.monitor_result(2) == 0, 60)

@@ -2,6 +2,15 @@
 
 import json
 
+import pytest
+
+from clusters import EACH_RELEASE
+
+
+@pytest.fixture(scope="module", params=EACH_RELEASE)
+def release(request):
+    return request.param
+
 
 def check(rollout, index: int = 1) -> tuple:
     """The exit code, and the findings by their ids."""
@@ -84,3 +93,41 @@ def test_a_device_for_each_node_without_its_name_is_the_cause(rollout):
     finally:
         lab.on(1, "pcs stonith enable fencing; pcs stonith delete for1; pcs stonith delete for2", timeout=180)
         lab.wait_until("the cluster is idle", lab.idle)
+
+
+def test_status_reports_different_packages_and_how_to_compare_them(rollout):
+    lab, packages = rollout.lab, "/var/lib/dpkg/status"
+    lab.on(3, f"cp {packages} {packages}.before && sed -i '/^Package: corosync$/,/^$/ s/^Version: /&9:/' {packages}")
+    try:
+        for index in rollout.nodes:
+            lab.on(index, ["pcmk-kpatch", "self-check"], timeout=300)
+
+        def drift():
+            return next((drift for drift in rollout.status()["drifts"] if drift["id"] == "fleet.package-drift"), None)
+        difference = lab.wait_until("status shows the difference", drift, 120)
+        assert "on node1, node2; " in difference["why"] and "corosync 9:" in difference["why"], difference
+        assert "(ssh node3 dpkg -l" in difference["command"], difference
+
+        for index in rollout.nodes:
+            lab.on(index, "sed -i 's/^packages 20[0-9][0-9]-/packages 2020-/' /var/lib/pcmk-kpatch/first-seen")
+        lab.wait_until("status shows the changed date", lambda: drift()["since"].startswith("2020-"), 120)
+        for index in rollout.nodes:
+            lab.on(index, ["pcmk-kpatch", "self-check"], timeout=300)
+        notices = [lab.on(index, "journalctl -b -q -o cat PCMK_KPATCH_EVENT=nodes-differ", check=False).stdout for index in rollout.nodes]
+        assert "different packages since 2020-" in notices[0] and notices[1:] == ["", ""], notices
+    finally:
+        lab.on(3, f"mv {packages}.before {packages} && pcmk-kpatch self-check", timeout=300)
+    lab.wait_until("the nodes are equal again", lambda: drift() is None, 120)
+
+
+def test_a_node_that_cannot_be_fenced_is_not_drained(rollout):
+    lab = rollout.lab
+    lab.on(1, ["pcs", "stonith", "disable", "fencing"], timeout=90)
+    lab.wait_until("the fence device is stopped", lambda: rollout.active()["fencing"][0] == 0)
+    try:
+        rollout.install_patch()
+        lab.wait_until("a run is refused", lambda: any("fencing." in rollout.journal(i)[-3000:] for i in rollout.nodes), 120)
+        assert not any(rollout.patched(i) for i in rollout.nodes)
+    finally:
+        lab.on(1, ["pcs", "stonith", "enable", "fencing"], timeout=90)
+    rollout.wait_done()

@@ -1,7 +1,9 @@
 """What the program prevents without a setting: a rollout without permission, a run in a cluster with an error, a patch that
-waits unnoticed."""
+waits unnoticed, or that a reboot loses."""
 
 import pytest
+
+NODES = 2
 
 pytestmark = pytest.mark.usefixtures("healed")
 
@@ -108,3 +110,22 @@ def test_a_patch_that_has_waited_for_two_weeks_is_a_to_do_with_a_notice(rollout,
         lab.on(1, end, timeout=120)
     lab.wait_until("node2 is patched", lambda: rollout.patched(2) and rollout.token() == "free", 240)
     lab.wait_until("nothing is to do", lambda: lab.on(1, ["pcmk-kpatch", "status"], check=False).exit_code == 0)
+
+
+def test_a_patch_survives_a_reboot_without_kpatch_service(rollout):
+    lab = rollout.lab
+    for index in rollout.nodes:
+        lab.kpatch(index, False)
+    assert not lab.on(2, "systemctl daemon-reload; systemctl cat kpatch.service", check=False).ok
+    rollout.install_patch()
+    rollout.wait_done()
+    lab.wait_until("the run has ended", lambda: not rollout.status(2)["local_run"])
+    boot = lab.on(2, "cat /proc/sys/kernel/random/boot_id").stdout
+    # No run could load it.
+    lab.on(1, ["pcmk-kpatch", "hold", "--all"])
+
+    lab.on(2, ["systemctl", "--no-block", "reboot"])
+
+    lab.wait_until("node2 is back", lambda: lab.on(2, "cat /proc/sys/kernel/random/boot_id").stdout != boot and lab.online(2), 240)
+    assert rollout.patched(2) and lab.kernel_calls(2, "insmod")[-1]["active"] == []
+    lab.on(1, ["pcmk-kpatch", "hold", "--clear", "--all"])

@@ -1,7 +1,6 @@
 """Runs every command of the documents on a real cluster, exactly as written. The lists below have the exceptions: commands that
 another test runs, and commands that cannot run here. A test at the end fails if a command was not run and is not on a list."""
 
-import os
 import re
 import shlex
 from pathlib import Path
@@ -9,15 +8,14 @@ from pathlib import Path
 import pytest
 
 import documents
-from conftest import brought_up
+from clusters import brought_up, with_pcsd
 from nodelab import Lab
 from rollout import Rollout
-from test_runbooks import with_pcsd
 
 # Commands that another test runs: its file, and the command as written in that file.
 ELSEWHERE = {
     "pcmk-kpatch release": ("test_runbooks.py", "pcmk-kpatch release"),
-    "pcmk-kpatch release --confirm node3": ("test_release.py", "release --confirm node3"),
+    "pcmk-kpatch release --confirm node3": ("test_runbooks.py", "release --confirm node3"),
     "pcs cluster node remove node3 --skip-offline --force": ("test_runbooks.py", "pcs cluster node remove node3 --skip-offline --force"),
     "systemctl enable --now pcmk-kpatch-metrics.timer": ("test_metrics.py", "systemctl start pcmk-kpatch-metrics.timer"),
     "pcmk-kpatch status --watch": ("test_watch.py", "--watch"),
@@ -91,7 +89,7 @@ def why_not(text: str):
 
 @pytest.fixture(scope="module")
 def rollout():
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], "docs") as lab:
+    with brought_up() as lab:
         yield Rollout(lab)
 
 

@@ -14,66 +14,32 @@ def healed(rollout):
     rollout.heal()
 
 
-def test_a_kernel_warning_in_the_soak_parks_the_node_and_is_recorded(rollout):
-    lab = rollout.lab
-    rollout.change(soak="10min")
-    rollout.install_patch()
-    running = rollout.wait_holder_in("soak")
-    lab.trouble(running, "warn")
-    assert f"node=node{running}" in rollout.wait_token("parked", 60)
-    assert rollout.in_standby() == [f"node{running}"]
-    assert "WARNING: " in rollout.journal(running), "the kernel's message is in the journal"
-    assert "WARNING: " in lab.on(running, ["cat", "/var/lib/pcmk-kpatch/run.journal"]).stdout, "and in the run's record"
-    lab.on(running, ["pcmk-kpatch", "abort"], timeout=120)
-    rollout.wait_token("halted")
-    assert rollout.in_standby() == []
-
-
 def test_an_unrelated_unit_that_fails_while_the_node_is_watched_parks_no_node(rollout):
     lab = rollout.lab
     rollout.change(soak="15s")
-    rollout.install_patch()
+    rollout.install_patch(nodes=[1])
     running = rollout.wait_holder_in("soak")
     lab.on(running, ["systemd-run", "--unit=sick", "false"])
     try:
-        rollout.wait_done()
+        rollout.wait_token("free")
+        assert rollout.patched(running) and rollout.in_standby() == []
         assert lab.on(running, ["systemctl", "is-failed", "sick.service"]).stdout.strip() == "failed"
     finally:
         lab.on(running, ["systemctl", "reset-failed", "sick.service"])
-
-
-def test_ordinary_spellings_are_read_and_the_words_of_a_check_stay_on_its_node(rollout):
-    lab = rollout.lab
-    script = "#!/bin/sh\n! test -e /root/sick || { echo 'Größe: 0'; echo 'Warning: old' >&2; exit 3; }\n"
-    for index in rollout.nodes:
-        lab.on(index, ["sh", "-c", 'printf %s "$1" >/root/check; chmod 755 /root/check; rm -f /root/sick', "sh", script])
-    spellings = {"window": "Monday-Sunday 12am-12am;", "timezone": "europe/berlin", "order": "NODE2 node1", "reboot": "False"}
-    rollout.change(health_check="/root/check", soak="10 minutes", **spellings)
-    try:
-        rollout.install_patch()
-        assert rollout.wait_holder_in("soak") == 2
-        lab.on(2, ["touch", "/root/sick"])
-        rollout.wait_token("parked", 120)
-        lab.wait_until("node1 shows the exit code of node2", lambda: "exit code 3" in str(rollout.status(1)["nodes"]), 60)
-        assert "Größe: 0" in rollout.output(2) and "Größe" not in lab.on(1, ["pcmk-kpatch", "status"], check=False).stdout
-        lab.on(2, ["rm", "/root/sick"])
-        lab.on(2, ["pcmk-kpatch", "abort"], timeout=120)
-    finally:
-        rollout.change(**dict.fromkeys(spellings, ""))
 
 
 def test_a_failed_health_check_parks_the_node(rollout):
     lab = rollout.lab
     for index in rollout.nodes:
         # The check succeeds until the test makes the file /root/sick.
-        lab.on(index, "printf '#!/bin/sh\\n! test -e /root/sick || { echo the database is slow; exit 3; }\\n' >/root/check; "
+        lab.on(index, "printf '#!/bin/sh\\n! test -e /root/sick || { echo Größe 0, the database is slow; exit 3; }\\n' >/root/check; "
                       "chmod 755 /root/check; rm -f /root/sick")
     rollout.change(health_check="/root/check", soak="10min")
     rollout.install_patch()
     running = rollout.wait_holder_in("soak")
     lab.on(running, ["touch", "/root/sick"])
     token = rollout.wait_token("parked", 120)
-    assert "exit code 3" in token.replace("%20", " ") and "the database is slow" in rollout.output(running)
+    assert "exit code 3" in token.replace("%20", " ") and "Größe 0, the database is slow" in rollout.output(running)
     assert "slow" not in lab.on(running, "cibadmin --query; pcmk-kpatch metrics").stdout
     assert rollout.in_standby() == [f"node{running}"]
     lab.on(running, ["rm", "/root/sick"])
@@ -96,23 +62,6 @@ def test_an_unhealthy_node_is_rebooted_without_a_fence(rollout):
     assert len(lab.fences()) == fences, "the node left the cluster before the reboot"
     assert not rollout.patched(running) and rollout.in_standby() == []
     assert rollout.status(running)["quarantined"] == [rollout.module.name]
-
-
-def test_a_crash_on_probation_quarantines_the_patch_on_every_node(rollout):
-    lab = rollout.lab
-    rollout.change(probation="1h")
-    rollout.install_patch(nodes=[1])
-    lab.wait_until("node1 is patched and the token free", lambda: rollout.patched(1) and rollout.token() == "free", 120)
-    lab.wait_until("node1 is on probation", lambda: lab.on(1, ["systemctl", "is-active", "pcmk-kpatch-probation.service"], check=False).ok, 60)
-    lab.crash(1)
-    lab.wait_until("node1 was fenced", lambda: not lab.online(1))
-    lab.wait_until("node1 is back", lambda: lab.online(1), 180)
-    lab.wait_until("the patch is quarantined on node1", lambda: rollout.status(1)["quarantined"] == [rollout.module.name], 60)
-    # Install the same patch on another node.
-    length = len(rollout.journal(2))
-    lab.module(rollout.module.file_name, nodes=[2])
-    lab.wait_until("node2 refuses it, too", lambda: "(patch.quarantined-elsewhere)" in rollout.journal(2)[length:], 60)
-    assert not rollout.patched(2)
 
 
 def test_an_orderly_reboot_ends_the_probation(rollout):

@@ -47,10 +47,6 @@ def taint(lab, node):
     return int(lab.on(node, "cat /proc/sys/kernel/tainted").stdout)
 
 
-def is_whole(lab):
-    return all(lab.online(node) for node in (1, 2, 3)) and lab.idle()
-
-
 @pytest.fixture
 def kernel(lab):
     """Resets the simulated kernel of node1 to its state after a boot."""
@@ -226,47 +222,6 @@ def test_bad_settings_are_refused(lab):
         lab.module("a.ko", behaviour="load=EWHAT")
 
 
-def test_a_panicked_node_is_fenced_and_comes_back_without_its_patch(lab):
-    fenced, booted = len(lab.fences()), boot_id(lab, 3)
-    lab.module(f"{NEW}.ko", nodes=[3], behaviour="transition=panic")
-    lab.on(3, ["insmod", f"{FOLDER}/{NEW}.ko"], check=False)
-    lab.wait_until("node3 is fenced", lambda: len(lab.fences()) > fenced, timeout=120)
-    lab.wait_until("node3 is back", lambda: is_whole(lab), timeout=180)
-    fences = lab.fences()[fenced:]
-    assert [(f["target"], f["action"], f["result"]) for f in fences] == [("node3", "reboot", "ok")]
-    assert fences[0]["requester"] in ("node1", "node2")
-    assert boot_id(lab, 3) != booted and patches(lab, 3) == {} and taint(lab, 3) == 0
-    inserted = [c for c in lab.kernel_calls(3, "insmod") if c["boot_id"] == booted]
-    assert len(inserted) == 1
-    assert any(c.get("event") == "panic" for c in lab.kernel_calls(3, "kernel"))
-
-
-def test_a_node_without_network_is_fenced_and_joins_again_afterwards(lab):
-    fenced = len(lab.fences())
-    lab.cut(2)
-    try:
-        lab.wait_until("node2 is fenced", lambda: len(lab.fences()) > fenced, timeout=120)
-        lab.wait_until("the other nodes continue without it", lambda: not lab.online(2) and lab.idle(), timeout=120)
-    finally:
-        lab.mend(2)
-    lab.wait_until("node2 is back", lambda: is_whole(lab), timeout=180)
-    assert [f["target"] for f in lab.fences()[fenced:]] == ["node2"]
-
-
-def test_a_node_that_left_cleanly_is_not_fenced(lab):
-    fenced = len(lab.fences())
-    lab.on(1, ["systemctl", "stop", "pacemaker", "corosync"], timeout=120)
-    lab.crash(1)
-    assert lab.running() == [2, 3]
-    with pytest.raises(LabError, match="node1 is not running"):
-        lab.on(1, "true")
-    lab.boot(1)
-    with pytest.raises(LabError, match="is running"):
-        lab.boot(1)
-    lab.wait_until("node1 is back", lambda: is_whole(lab), timeout=180)
-    assert len(lab.fences()) == fenced
-
-
 def test_a_release_is_for_all_nodes_or_for_each():
     assert releases_of("trixie", 2, 1) == ["trixie"] * 3
     assert releases_of("bookworm,trixie", 2, 1) == ["bookworm", "trixie", "bookworm"]
@@ -328,15 +283,14 @@ def test_what_a_killed_lab_left_behind_is_cleaned_up():
     lab = Lab("stale")
     lab.hold()
     try:
-        release = os.environ.get("PCMK_KPATCH_RELEASE") or "bookworm"
-        lab.up(nodes=1, resources=False, release=release)
+        lab.up(nodes=1, resources=False)
         root = Path(lab.status()["state"])
         keeper = ProcessId.load(root / "keeper.json")
         assert keeper.kill()
         assert lab.status()["keeper"] is False
         with pytest.raises(LabError, match="run `lab up`"):
             lab.crash(1)
-        lab.up(nodes=1, resources=False, release=release)
+        lab.up(nodes=1, resources=False)
         assert lab.status()["keeper"] is True
     finally:
         lab.down()

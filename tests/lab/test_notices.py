@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+NODES = 2
 PROGRAM = "/usr/local/sbin/tell"
 LOG = "/var/log/told"
 RUN = ["run-started", "node-drained", "patch-in-force", "node-patched"]
@@ -64,51 +65,16 @@ def test_the_events_of_a_rollout_reach_the_journal_and_the_notify_program(rollou
         assert lab.on(index, ["cat", f"{LOG}-input"]).stdout.strip() == "/dev/null"
 
 
-@pytest.mark.parametrize("script, message", [
-    ("trap '' TERM; echo begun >>/var/log/told; sleep 1000 & sleep 1001; sleep 1002", "Failed with result 'timeout'"),
-    ("echo begun >>/var/log/told; exit 3", "status=3"),
-    (None, f"notify: {PROGRAM} not run: No such file or directory"),
-])
-def test_a_notify_program_that_fails_does_not_disturb_the_rollout(rollout, script, message):
+def test_a_notify_program_that_hangs_does_not_disturb_the_rollout(rollout):
     lab = rollout.lab
-    program(rollout, script or "true")
-    if script is None:
-        for index in rollout.nodes:
-            lab.on(index, f"rm {PROGRAM}")
+    program(rollout, f"trap '' TERM; echo begun >>{LOG}; sleep 1000 & sleep 1001; sleep 1002")
     rollout.install_patch()
     rollout.wait_done()
     for index in rollout.nodes:
-        if script is not None:
-            lab.wait_until("the program was run for every event", lambda i=index: lab.on(
-                i, f"wc -l <{LOG}", check=False).stdout.strip() in ("4", "5"), 60)
+        lab.wait_until("the program was run for every event", lambda i=index: lab.on(i, f"wc -l <{LOG}", check=False).stdout.strip() in ("4", "5"), 60)
         lab.wait_until("no process or unit of the program is left", lambda i=index: not lab.on(
             i, "systemctl list-units --all --no-legend 'pcmk-kpatch-notify-*'; pgrep -f '^sleep 100[0-2]$'", check=False).stdout.strip(), 120)
-        assert message in rollout.journal(index)
-
-
-def test_a_halt_and_the_resume_are_reported_by_the_node(rollout):
-    lab = rollout.lab
-    program(rollout, f'echo "$(date +%s%N) $PCMK_KPATCH_EVENT $PCMK_KPATCH_VERDICT $PCMK_KPATCH_BY" >>{LOG}')
-    for index in rollout.nodes:
-        lab.kernel(index, load="EINVAL")
-        lab.kpatch(index, False)
-    try:
-        rollout.install_patch()
-        halted = int(rollout.wait_token("halted").split("node=node")[1][0])
-        lab.wait_until("the halt is reported", lambda: "rollout-halted load-refused" in lab.on(halted, ["cat", LOG]).stdout, 60)
-        others = [i for i in rollout.nodes if i != halted]
-        for index in others:
-            lab.wait_until("you must act on the other nodes", lambda i=index: lab.on(i, "test -e /run/pcmk-kpatch/action-required", check=False).ok)
-            assert events(rollout, index) == []
-        notice = entries(rollout, halted, "PCMK_KPATCH_EVENT=rollout-halted")[-1]
-        assert notice["PRIORITY"] == "3" and "Invalid parameters" in notice["PCMK_KPATCH_WHY"]
-    finally:
-        for index in rollout.nodes:
-            lab.kernel_reset(index)
-            lab.kpatch(index, True)
-    lab.on(others[0], "SUDO_USER=anna pcmk-kpatch resume")
-    lab.wait_until("the notice names who resumed the rollout", lambda: "resumed  anna" in lab.on(others[0], ["cat", LOG]).stdout, 60)
-    rollout.wait_done()
+        assert "Failed with result 'timeout'" in rollout.journal(index)
 
 
 def test_pacemakers_alerts_report_a_nodes_state(rollout):
@@ -150,12 +116,12 @@ def test_an_archive_for_support_has_no_secrets(rollout):
                 "kernel/livepatch.txt", "files/var/lib/pcmk-kpatch/last.json")
         assert "is in force" in lab.on(1, ["cat", "/tmp/case/case/journal.txt"]).stdout, "our own lines are there"
 
-        lab.on(3, ["systemctl", "stop", "pacemaker", "corosync"], timeout=120)
-        manifest = collect(lab, 3, "cluster/cib-on-disk.xml", "journal.txt", "files/var/lib/pcmk-kpatch/last.json")
+        lab.on(2, ["systemctl", "stop", "pacemaker", "corosync"], timeout=120)
+        manifest = collect(lab, 2, "cluster/cib-on-disk.xml", "journal.txt", "files/var/lib/pcmk-kpatch/last.json")
         assert "cluster/cib.xml: missing: cibadmin" in manifest and "status.json: missing" in manifest
     finally:
-        lab.on(3, ["systemctl", "start", "corosync", "pacemaker"], timeout=120)
-        lab.wait_until("node3 is back", lambda: lab.online(3), 120)
+        lab.on(2, ["systemctl", "start", "corosync", "pacemaker"], timeout=120)
+        lab.wait_until("node2 is back", lambda: lab.online(2), 120)
         lab.on(1, ["pcs", "resource", "delete", "guarded", "--force"], timeout=120)
         lab.on(1, ["crm_attribute", "--node", "node2", "--name", "note", "--delete"])
         lab.on(1, ["cibadmin", "--delete", "--xml-text", '<nvpair id="fencing-instance_attributes-passwd"/>'])

@@ -10,6 +10,9 @@ from xml.etree import ElementTree
 
 import pytest
 
+from rollout import Rollout
+
+NODES = 2
 LONG = "10min"
 
 # The services that move in a drain. There are also the clones `logger` and `store`.
@@ -24,6 +27,12 @@ if [ "$1" = demote ]; then
 fi
 exec /root/Stateful "$@"
 """
+
+
+@pytest.fixture(scope="module")
+def two_nodes(lab):
+    """Each test defines the agent, with `use`."""
+    return Rollout(lab)
 
 
 @pytest.fixture
@@ -165,20 +174,6 @@ def ticket(rollout):
     lab.on(2, "pcs constraint ticket remove site db && crm_ticket --ticket site --cleanup --force && pcs resource enable web")
 
 
-def test_a_node_that_crashed_on_probation_does_not_revoke_a_ticket(rollout, ticket):
-    """Law 5. If a node writes to its own CIB before it has joined, that old copy counts as the newer one."""
-    lab = rollout.lab
-    module = patch_only(rollout, 1)
-    crashed = time.time()
-    lab.crash(1)
-    wait_until_back(lab, 1, crashed)
-    lab.wait_until("the quarantine is in the CIB", lambda: is_quarantined(lab, module) and lab.idle())
-
-    assert tickets(lab) == ["granted"]
-    assert run_on(rollout, 2, "db") and operations(lab, 2, "stop", "db", crashed) == []
-    assert fenced(lab, crashed) == ["node1"]
-
-
 @pytest.fixture
 def fence_powers_off(rollout):
     """A fenced node stays off until the test boots it."""
@@ -188,8 +183,8 @@ def fence_powers_off(rollout):
 
 
 def test_a_node_that_crashed_on_probation_does_not_undo_what_you_typed_meanwhile(rollout, ticket, fence_powers_off):
-    """Law 5. After one change on each side, the CIB with more updates of its status counts as the newer one. So the
-    resource is disabled after the fence, which causes many updates."""
+    """Law 5. If a node writes to its own CIB before it has joined, that old copy may count as the newer one: after one change
+    on each side, the one with more updates of its status wins. So the resource is disabled after the fence."""
     lab = rollout.lab
     module = patch_only(rollout, 1)
     crashed = time.time()
@@ -234,40 +229,6 @@ def test_a_ticket_stays_granted_if_you_reboot_a_node_after_its_run(rollout, tick
     assert operations(lab, 3 - passive, "stop", "db", began) == [] and fenced(lab, began) == []
 
 
-@pytest.fixture
-def fragile_db(rollout):
-    """db leaves a node after its first failure there."""
-    rollout.lab.on(2, ["pcs", "resource", "meta", "db", "migration-threshold=1"])
-    yield
-    rollout.lab.on(2, "pcs resource meta db migration-threshold= && pcs resource cleanup db", timeout=120)
-
-
-def test_a_node_that_returns_early_keeps_the_token_for_the_rest_of_its_soak(rollout, fragile_db):
-    """Laws 10 and 12. The patch crashes a node some time after it is needed again."""
-    lab = rollout.lab
-    rollout.use(soak=LONG)
-    began = time.time()
-    module = rollout.install_patch(nodes=[1])
-    rollout.wait_phase(1, "soak")
-    lab.put_module(2, module)
-    lab.on(2, ["crm_resource", "--fail", "--resource", "db", "--node", "node2"])
-    lab.wait_until("node1 has returned, and runs db", lambda: run_on(rollout, 1, "db") and lab.idle())
-
-    # The time until the panic belongs to the patch. It is enough for node2 to load the patch, if node1 lets it.
-    panics = time.time() + 20
-    lab.wait_until("the patch is about to panic", lambda: time.time() > panics or insertions(lab, 2, began))
-    assert insertions(lab, 2, began) == [], "node2 has loaded the patch in the soak of node1"
-    assert rollout.token().startswith("held node=node1 ")
-    assert run_on(rollout, 1, "db") and rollout.in_standby() == []
-    lab.trouble(1, "panic")
-    wait_until_back(lab, 1, began)
-    rollout.wait_token("halted")
-    lab.wait_until("the quarantine is in the CIB", lambda: is_quarantined(lab, module))
-
-    assert insertions(lab, 2, began) == [] and len(loads(lab, 1, module)) == 1
-    assert fenced(lab, began) == ["node1"]
-
-
 @pytest.mark.gate
 def test_a_patch_that_crashes_under_load_never_reaches_the_second_node(rollout, fence_powers_off):
     """Law 12. The patch is harmless on an empty node, so the first node's soak finds nothing."""
@@ -295,6 +256,7 @@ def test_a_patch_that_crashes_under_load_never_reaches_the_second_node(rollout, 
     assert fenced(lab, began) == ["node1"]
 
 
+@pytest.mark.gate
 def test_the_second_node_loads_a_good_patch_after_the_first_has_carried_the_services(rollout):
     """Law 12. The trial costs time, but no interruption."""
     lab = rollout.lab

@@ -7,6 +7,8 @@ import pytest
 from packages import Repository
 from rollout import Observer
 
+NODES = 2
+
 
 @pytest.fixture(scope="module")
 def repository(rollout):
@@ -15,16 +17,9 @@ def repository(rollout):
     repository = Repository(lab)
     repository.prepare()
     repository.offer_other("something-else")
-    try:
-        set_patch(rollout, "package")
-        yield repository
-    finally:
-        for index in rollout.nodes:
-            lab.kernel_reset(index)
-        set_patch(rollout, "")
-        repository.undo()
-        rollout.install_patch()
-        rollout.heal()
+    set_patch(rollout, "package")
+    yield repository
+    repository.undo()
 
 
 def set_patch(rollout, value):
@@ -32,8 +27,8 @@ def set_patch(rollout, value):
     lab = rollout.lab
     lab.on(1, ["pcs", "resource", "update", "kpatch", f"patch={value}"])
     lab.wait_until("all agents have the new value", lambda: all(
-        f"patch={value or 'installed'}\n" in lab.on(i, ["cat", "/run/pcmk-kpatch/parameters"], check=False).stdout for i in rollout.nodes))
-    lab.wait_until("the agent is started on all nodes", lambda: rollout.agents() == 3)
+        f"patch={value}\n" in lab.on(i, ["cat", "/run/pcmk-kpatch/parameters"], check=False).stdout for i in rollout.nodes))
+    lab.wait_until("the agent is started on all nodes", lambda: rollout.agents() == NODES)
 
 
 def offer(rollout, repository, number, **options):
@@ -58,7 +53,7 @@ def test_a_package_is_rolled_out_without_running_its_scriptlets(rollout, reposit
         rollout.module = offer(rollout, repository, number)
         rollout.wait_done()
     assert observer.violations == []
-    assert set(observer.holders) == {"node1", "node2", "node3"}
+    assert set(observer.holders) == {"node1", "node2"}
     for index in rollout.nodes:
         assert repository.installed(index) == [f"kpatch-patch-5_14_0-362_8_1-1-{number}.el9_3.x86_64"]
         assert repository.scriptlets(index) == ""
@@ -103,4 +98,4 @@ def test_a_run_waits_for_a_locked_dnf_and_names_the_process(rollout, repository)
         lab.on(index, "systemctl stop holder")
     rollout.wait_done()
     assert all(repository.scriptlets(i) == "" for i in rollout.nodes)
-    assert [rollout.insertions(i) for i in rollout.nodes] == [1, 1, 1]
+    assert [rollout.insertions(i) for i in rollout.nodes] == [1, 1]

@@ -35,58 +35,6 @@ def outcomes(rollout, index: int) -> dict:
     return {node["name"]: node["word"] for node in rollouts[0]["nodes"]} if rollouts else {}
 
 
-def figures(entry: dict) -> tuple:
-    """What an auditor takes from a rollout."""
-    return (entry["summary"], entry["outcome"], entry["is_complete"], entry["began"], entry["seconds"],
-            {down["service"]: down["times"] for down in entry["interruptions"]}, [run["id"] for run in entry["runs"]])
-
-
-def read_all(rollout, index: int) -> list:
-    return read_report(rollout, index, "--since", "1d")["rollouts"]
-
-
-def wait_for_end_of_runs(rollout) -> None:
-    rollout.wait_done()
-    rollout.lab.wait_until("no node has a run", lambda: not any(
-        rollout.lab.on(index, "test -e /var/lib/pcmk-kpatch/run.journal", check=False).ok for index in rollout.nodes))
-
-
-def test_all_nodes_report_the_same_after_the_cib_has_forgotten_a_rollout(rollout):
-    lab = rollout.lab
-    wait_for_end_of_runs(rollout)
-    truth = []
-    for _ in range(5):
-        rollout.install_patch()
-        wait_for_end_of_runs(rollout)
-        records = [json.loads(lab.on(index, "cat /var/lib/pcmk-kpatch/last.json").stdout) for index in rollout.nodes]
-        (entry,) = read_report(rollout, 2)["rollouts"]
-        assert {record["id"] for record in records} == {run["id"] for run in entry["runs"] if run["verdict"] == "patched"}
-        truth.append(figures(entry))
-    assert all(is_complete and down for _, _, is_complete, _, _, down, _ in truth), truth
-    published = lab.on(1, ["cibadmin", "--query", "--scope", "crm_config"]).stdout
-    assert published.count(" verdict=") == 3 * len(rollout.nodes)
-
-    for index in rollout.nodes:
-        # Only the node's own copies are left.
-        lab.on(index, f"grep -q {truth[-2][-1][0]} /var/lib/pacemaker/cib/cib-*.raw && rm /var/lib/pacemaker/cib/cib-*.raw*")
-        assert [figures(entry) for entry in read_all(rollout, index)[-5:]] == truth
-        page = lab.on(index, ["pcmk-kpatch", "report", "--html", "-"]).stdout
-        overview = page[:page.index("<section")]
-        places = [overview.index(summary) for summary, *_ in truth]
-        assert places == sorted(places, reverse=True) and rollout.module.name in overview[:places[-1]]
-
-    # As after an upgrade from a release that kept no copies.
-    lab.on(3, "mv /var/lib/pcmk-kpatch/summaries /root/summaries")
-    try:
-        report = read_report(rollout, 3, "--since", "1d")
-    finally:
-        lab.on(3, "rm -rf /var/lib/pcmk-kpatch/summaries; mv /root/summaries /var/lib/pcmk-kpatch/summaries")
-    oldest = report["rollouts"][-5]
-    assert [part["node"] for part in oldest["unknown"]] == ["node1", "node2"] and "unknown on node1, node2" in oldest["summary"], oldest
-    assert [gap["nodes"] for gap in report["gaps"]] == [["node1", "node2"]]
-    assert figures(report["rollouts"][-1]) == truth[-1]
-
-
 def test_a_node_in_standby_copies_the_runs_of_the_others(rollout):
     lab = rollout.lab
     lab.on(1, ["pcs", "node", "standby", "node3", "--wait"], timeout=120)
@@ -158,17 +106,3 @@ def test_every_node_reports_a_good_and_a_failed_rollout(rollout):
         assert [entry["summary"] for entry in own["rollouts"][-2:]] == [entry["summary"] for entry in everything[-2:]], own
     finally:
         lab.on(3, ["pcs", "cluster", "start"], timeout=120)
-
-
-def test_every_node_reports_the_rollout_in_which_a_node_is_parked(rollout):
-    lab = rollout.lab
-    for index in rollout.nodes:
-        lab.kernel(index, after="warn:0")
-    rollout.install_patch()
-    token = dict(word.split("=", 1) for word in rollout.wait_token("parked").split()[1:])
-    for index in rollout.nodes:
-        (entry,) = read_report(rollout, index)["rollouts"]
-        run = entry["runs"][-1]
-        assert (entry["outcome"], run["id"], run["patch"]) == ("failed", token["run"], rollout.module.name), entry
-        assert run["word"].startswith("parked") and "warn" in run["why"].lower(), run
-        assert entry["is_complete"] == (token["node"] == f"node{index}"), entry

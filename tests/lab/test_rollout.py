@@ -1,12 +1,21 @@
-"""The main purpose: a patch is installed on every node, and the rollout loads it on one node at a time."""
+"""The main purpose, on three nodes: the rollout loads a patch on one node at a time, and halts if that fails."""
 
 import re
 
 import pytest
 
-from rollout import Observer
+from campaign import faults
+from clusters import EACH_RELEASE
+from rollout import TOKEN_PATH, Observer
 
 pytestmark = pytest.mark.usefixtures("healed")
+
+PHASES = ("acquire", "gate", "standby", "drain", "load", "verify", "soak", "unstandby", "confirm", "release")
+
+
+@pytest.fixture(scope="module", params=EACH_RELEASE)
+def release(request):
+    return request.param
 
 
 @pytest.mark.gate
@@ -20,6 +29,7 @@ def test_all_nodes_are_patched_one_at_a_time(rollout):
     assert observer.violations == []
     assert set(observer.holders) == {"node1", "node2", "node3"}
     assert [rollout.insertions(i) for i in rollout.nodes] == [1, 1, 1]
+    assert [lab.kernel_calls(i, "insmod")[-1]["active"] for i in rollout.nodes] == [[], [], []]
     lab.wait_until("all resources are active as before", lambda: rollout.active() == before)
     assert len(lab.fences()) == fences, "no node was fenced"
     assert rollout.status()["token"]["state"] == "free"
@@ -30,69 +40,12 @@ def test_all_nodes_are_patched_one_at_a_time(rollout):
     lab.wait_until("crm_mon shows the patch of every node", lambda: len(shown.findall(lab.on(2, ["crm_mon", "-1A"]).stdout)) == 3, 60)
 
 
-def test_nothing_is_active_on_a_node_while_the_patch_is_loaded(rollout):
-    rollout.install_patch()
-    rollout.wait_done()
-    assert [rollout.lab.kernel_calls(i, "insmod")[-1]["active"] for i in rollout.nodes] == [[], [], []]
-
-
-def test_a_node_that_is_already_patched_has_no_run(rollout):
-    lab = rollout.lab
-    before = [len(lab.kernel_calls(i, "insmod")) for i in rollout.nodes]
-    lab.on(1, ["pcs", "resource", "restart", "kpatch-clone"], timeout=180)
-    lab.wait_until("the agent is started on all nodes", lambda: rollout.agents() == 3)
-    lab.wait_until("no worker is running", lambda: all(
-        lab.on(i, ["systemctl", "is-active", "pcmk-kpatch-run"], check=False).exit_code != 0 for i in rollout.nodes))
-    assert [len(lab.kernel_calls(i, "insmod")) for i in rollout.nodes] == before
-    assert rollout.in_standby() == [] and rollout.token() == "free"
-    assert rollout.monitor_result(1) == 0
-
-
-def test_it_works_without_the_kpatch_utility(rollout):
-    for index in rollout.nodes:
-        rollout.lab.kpatch(index, False)
-    try:
-        rollout.install_patch()
-        rollout.wait_done()
-        assert [rollout.insertions(i) for i in rollout.nodes] == [1, 1, 1]
-        rollout.lab.on(1, f"ls /var/lib/kpatch/*/{rollout.module.file_name} /var/lib/pcmk-kpatch/persisted/build-*")
-    finally:
-        for index in rollout.nodes:
-            rollout.lab.kpatch(index, True)
-
-
-def test_the_newest_patch_is_the_one_with_the_highest_numbers(rollout):
-    lab = rollout.lab
-    stem = rollout.install_patch().file_name[:-3]
-    older = lab.module(f"{stem}-9.ko", where="var")
-    newer = lab.module(f"{stem}-10.ko", where="var")
-    rollout.module = newer
-    rollout.wait_done()
-    assert all(older.file_name not in " ".join(c["argv"]) for i in rollout.nodes for c in lab.kernel_calls(i, "insmod"))
-
-
 def debug_start(lab, index: int) -> str:
     """Starts a run by hand, and returns what pcs shows of it."""
     # With its default time limit, the operation can end before the run does.
     lab.on(1, ["pcs", "resource", "update", "kpatch", "op", "start", "timeout=10min"])
     shown = lab.on(index, ["pcs", "resource", "debug-start", "kpatch", "--full"], timeout=300)
     return shown.stdout + shown.stderr
-
-
-def test_a_node_in_the_administrators_standby_is_patched_and_stays_in_standby(rollout):
-    lab = rollout.lab
-    lab.on(1, ["pcs", "node", "standby", "node3"])
-    try:
-        lab.wait_until("node3 is in standby", lambda: rollout.in_standby() == ["node3"])
-        rollout.install_patch()
-        lab.wait_until("the other nodes are patched", lambda: rollout.patched(1) and rollout.patched(2), 180)
-        # On a node in standby the agent is stopped, so the administrator starts the run.
-        debug_start(lab, 3)
-        assert rollout.patched(3)
-        assert rollout.in_standby() == ["node3"]
-        assert rollout.token() == "free"
-    finally:
-        lab.on(1, ["pcs", "node", "unstandby", "node3"])
 
 
 @pytest.mark.gate
@@ -114,8 +67,7 @@ def test_debug_start_follows_the_run_in_the_foreground(rollout):
 
 def test_nodes_that_start_at_once_take_the_token_one_after_the_other(rollout):
     lab = rollout.lab
-    lab.on(1, ["cibadmin", "--modify", "--xpath",
-               "//crm_config/cluster_property_set[@id='pcmk-kpatch-properties']/nvpair[@id='pcmk-kpatch-token']", "--xml-text",
+    lab.on(1, ["cibadmin", "--modify", "--xpath", TOKEN_PATH, "--xml-text",
                "<nvpair id=\"pcmk-kpatch-token\" value=\"halted node=node1 run=test boot=b since=2026-01-01T00:00:00Z for=run build= by= why=race\"/>"])
     rollout.install_patch()
     for index in rollout.nodes:
@@ -127,14 +79,129 @@ def test_nodes_that_start_at_once_take_the_token_one_after_the_other(rollout):
     assert set(observer.holders) == {"node1", "node2", "node3"}
 
 
-def test_a_rollout_waits_while_a_member_is_offline(rollout):
+def history(rollout) -> set:
+    """Every start, stop, promotion, demotion and migration that the cluster remembers: its node, name and call id."""
+    cib = rollout.lab.on(1, ["cibadmin", "--query", "--scope", "status"]).stdout
+    done = set()
+    for node, state in re.findall(r'<node_state [^>]*uname="([^"]*)"(.*?)</node_state>', cib, re.S):
+        for operation in re.findall(r"<lrm_rsc_op ([^>]*)>", state):
+            key, call = (re.search(rf' {name}="([^"]*)"', " " + operation).group(1) for name in ("operation_key", "call-id"))
+            if "_monitor_" not in key:
+                done.add((node, key, call))
+    return done
+
+
+@pytest.fixture
+def without_a_drain(rollout):
+    rollout.change(drain="none")
+    yield
+    rollout.change(drain="")
+
+
+def test_without_a_drain_a_rollout_moves_nothing(rollout, without_a_drain):
     lab = rollout.lab
-    lab.on(1, ["pcs", "cluster", "stop", "node3"], check=False, timeout=120)
-    lab.on(3, ["systemctl", "stop", "pacemaker", "corosync"], timeout=120)
-    lab.wait_until("node3 left", lambda: not lab.online(3))
-    rollout.install_patch()
-    lab.wait_until("node1 reports why it waits", lambda: "cluster.member-offline" in rollout.journal(1), 60)
-    assert rollout.token() == "free" and rollout.in_standby() == []
-    assert not rollout.patched(1) and not rollout.patched(2)
-    lab.on(3, ["systemctl", "start", "corosync", "pacemaker"], timeout=120)
+    lab.wait_until("the cluster is idle", lab.idle)
+    before, fences = history(rollout), len(lab.fences())
+    length = {index: len(rollout.journal(index)) for index in rollout.nodes}
+    with Observer(rollout) as observer:
+        rollout.install_patch()
+        rollout.wait_done()
+    assert observer.violations == []
+    assert set(observer.holders) == {"node1", "node2", "node3"}
+    assert [rollout.insertions(i) for i in rollout.nodes] == [1, 1, 1]
+    assert history(rollout) == before, "no resource was started, stopped, promoted, demoted or migrated"
+    assert all(lab.kernel_calls(i, "insmod")[-1]["active"] for i in rollout.nodes), "resources were active during the load"
+    assert len(lab.fences()) == fences
+    for index in rollout.nodes:
+        assert f"putting node{index} in standby" not in rollout.journal(index)[length[index]:]
+
+
+def assert_in_service_and_halted(rollout, index, reason):
+    """The failed node is back in service without the patch, the token has the reason, and status says what to do."""
+    lab = rollout.lab
+    token = rollout.wait_token("halted")
+    assert f"node=node{index}" in token
+    status = rollout.status()
+    assert reason in status["token"]["why"], status
+    assert status["what_to_do"], "status says what to do"
+    assert rollout.in_standby() == []
+    assert not rollout.patched(index)
+    lab.wait_until("you must act on a node", lambda: any(
+        rollout.monitor_result(i) == 190 for i in rollout.nodes if not rollout.patched(i)), 60)
+
+
+@pytest.mark.gate
+def test_a_refused_load_halts_the_rollout(rollout):
+    lab = rollout.lab
+    before = rollout.active()
+    for index in rollout.nodes:
+        lab.kernel(index, load="EINVAL")
+        lab.kpatch(index, False)
+    try:
+        rollout.install_patch()
+        token = rollout.wait_token("halted")
+        failed = int(token.split("node=node")[1][0])
+        assert_in_service_and_halted(rollout, failed, "Invalid parameters")
+        assert sum(rollout.insertions(i) for i in rollout.nodes) == 1, "only the first node tried to load the patch"
+        lab.wait_until("all resources are active as before", lambda: rollout.active() == before)
+    finally:
+        for index in rollout.nodes:
+            lab.kpatch(index, True)
+
+
+@pytest.mark.gate
+def test_a_node_that_loses_power_in_the_load_is_fenced_and_halts_the_rollout(rollout):
+    lab = rollout.lab
+    fences = len(lab.fences())
+    for index in rollout.nodes:
+        lab.kernel(index, load="panic")
+    with Observer(rollout) as observer:
+        rollout.install_patch()
+        token = rollout.wait_token("halted", timeout=300)
+        victim = int(token.split("node=node")[1][0])
+        lab.wait_until("the node is back", lambda: lab.online(victim), 180)
+    assert observer.violations == []
+    assert {f["target"] for f in lab.fences()[fences:]} == {f"node{victim}"}, "no other node was fenced"
+    status = rollout.status(victim)
+    assert "crashed in phase load" in status["token"]["why"]
+    assert status["quarantined"] == [rollout.module.name]
+    assert not rollout.patched(victim) and rollout.in_standby() == []
+    # kpatch.service does not load it at boot either.
+    conditions = lab.on(victim, "systemctl cat kpatch.service 2>/dev/null | grep '^ConditionPathExists=!/var/lib/pcmk-kpatch'", check=False)
+    assert conditions.stdout.split() == [f"ConditionPathExists=!/var/lib/pcmk-kpatch/{name}" for name in ("probation", "attempt")]
+
+    for index in rollout.nodes:
+        lab.kernel_reset(index)
+    rollout.resume()
+    others = [i for i in rollout.nodes if i != victim]
+    lab.wait_until("the node refuses the patch that crashed it", lambda: "(patch.quarantined)" in rollout.journal(victim), 60)
+    for other in others:
+        lab.wait_until("the other nodes refuse it, too", lambda: "(patch.quarantined-elsewhere)" in rollout.journal(other), 60)
+        assert rollout.insertions(other) == 0
+    assert not rollout.patched(victim) and rollout.insertions(victim) == 1
+    assert rollout.monitor_result(victim) == 190
+    lab.on(victim, ["pcmk-kpatch", "quarantine", "--clear"])
     rollout.wait_done()
+
+
+@pytest.mark.gate
+def test_a_worker_killed_in_each_phase_ends_its_run(rollout):
+    lab = rollout.lab
+    before, fences = rollout.active(), len(lab.fences())
+    lab.kernel(2, load="slow:2")
+    for index in rollout.nodes:
+        lab.kpatch(index, False)
+    try:
+        with Observer(rollout) as observer:
+            rollout.install_patch(nodes=[2])
+            killed_in = faults.inside(rollout, 2, "kill-in-each", *PHASES, timeout=330).stdout.split()
+            lab.wait_until("the run ended", lambda: rollout.patched(2) and rollout.token() == "free" and not rollout.in_standby(), 180)
+    finally:
+        for index in rollout.nodes:
+            lab.kpatch(index, True)
+    # No worker went back to an earlier phase. On a busy machine, some phases are over before they are seen.
+    in_order = [PHASES.index(phase) for phase in killed_in if phase in PHASES]
+    assert in_order == sorted(in_order) and len(set(in_order)) >= 5, killed_in
+    assert observer.violations == []
+    lab.wait_until("all resources are active as before", lambda: rollout.active() == before)
+    assert len(lab.fences()) == fences

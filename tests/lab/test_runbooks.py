@@ -1,13 +1,12 @@
 """Runs the commands of the README and the runbooks as written. They need a separate cluster, because no node may have been fenced before, and
 because one node is removed for good at the end."""
 
-import os
 import re
 from pathlib import Path
 
 import pytest
 
-from conftest import brought_up
+from clusters import brought_up, with_pcsd
 from nodelab import Lab
 from packages import Repository
 from rollout import Rollout
@@ -17,18 +16,8 @@ README = Path(__file__).resolve().parent.parent.parent / "README.md"
 
 @pytest.fixture(scope="module")
 def rollout():
-    with brought_up(os.environ["PCMK_KPATCH_PRODUCT"], "gone") as lab:
+    with brought_up() as lab:
         yield Rollout(lab)
-
-
-def with_pcsd(lab: Lab, *nodes: int) -> None:
-    """Starts pcsd and authenticates the nodes, as on a cluster that was created with pcs. The other tests do not need pcsd."""
-    for index in nodes:
-        lab.on(index, "echo hacluster:lab | chpasswd && systemctl unmask pcsd pcsd-ruby", timeout=120)
-        # On Debian 11, pcsd does not start the daemon that it needs.
-        lab.on(index, "systemctl --runtime add-wants pcsd.service pcsd-ruby.service && systemctl start pcsd", timeout=120)
-    command = ["pcs", "host", "auth", *(f"node{index}" for index in nodes), "-u", "hacluster", "-p", "lab"]
-    lab.wait_until("pcs has authenticated the nodes", lambda: lab.on(nodes[0], command, check=False, timeout=60).ok, 120)
 
 
 def node3(lab: Lab) -> dict:
@@ -78,6 +67,8 @@ def test_the_token_of_a_node_that_cannot_be_fenced(rollout):
     rollout.wait_phase(3, "load")
     for index in (1, 2):
         lab.put_module(index, patch)
+    refused = lab.on(1, ["pcmk-kpatch", "release", "--confirm", "node3"], check=False)
+    assert refused.exit_code == 1 and "node3 is in the cluster" in refused.stderr
     # Without the fence device, node3 cannot be fenced, as if its management board had lost power together with the node.
     lab.on(1, ["pcs", "stonith", "disable", "fencing"], timeout=120)
     lab.crash(3)

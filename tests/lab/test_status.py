@@ -4,6 +4,8 @@ import re
 
 import pytest
 
+NODES = 2
+
 pytestmark = pytest.mark.usefixtures("healed")
 
 
@@ -34,7 +36,7 @@ def test_only_the_parked_node_is_blamed_and_only_until_the_cause_is_gone(rollout
     here = others[0]
     lab.wait_until("the others wait for it", lambda: all(
         "(token.parked)" in lab.on(index, "cat /run/pcmk-kpatch/action-required", check=False).stdout for index in others), 60)
-    assert [rollout.monitor_result(index) for index in others] == [0, 0]
+    assert [rollout.monitor_result(index) for index in others] == [0]
     pcs = lab.wait_until("pcs shows the parked node", lambda: "is parked" in (text := lab.on(here, "pcs status").stdout) and text, 60)
     print(pcs)
     assert blamed(lab) == {name}, pcs

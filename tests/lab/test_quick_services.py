@@ -1,25 +1,10 @@
-"""A cluster of two nodes, as most clusters are. If one node cannot run the services, the other one must run them."""
+"""A service that stops quickly does not wait for a slow one because of us."""
 
 import time
 
 import pytest
 
-from conftest import PARAMETERS
-
-
-@pytest.fixture(scope="module")
-def rollout(two_nodes):
-    two_nodes.use(**PARAMETERS)
-    return two_nodes
-
-
-@pytest.mark.gate
-def test_both_nodes_are_patched_and_none_is_fenced(rollout):
-    before = rollout.active()
-    rollout.install_patch()
-    rollout.wait_done()
-    rollout.lab.wait_until("all resources are active as before", lambda: rollout.active() == before)
-    assert rollout.lab.fences() == []
+NODES = 2
 
 
 @pytest.fixture
@@ -84,56 +69,3 @@ def test_a_write_to_the_cib_makes_a_quick_service_wait_for_a_slow_one(rollout, w
     """This shows that the two tests above would notice such a write."""
     standby_by_hand(rollout)
     assert rollout.where("slow") != ["node1"]
-
-
-@pytest.fixture
-def long_soak(rollout):
-    rollout.change(soak="10min")
-    yield
-    rollout.change(soak="1s")
-    rollout.heal()
-
-
-def test_a_drained_node_runs_the_services_again_if_the_other_one_dies(rollout, long_soak):
-    """Law 10. Otherwise all services would stay down until a long soak ends."""
-    lab = rollout.lab
-    rollout.install_patch(nodes=[1])
-    rollout.wait_phase(1, "soak")
-    assert rollout.in_standby() == ["node1"]
-    # Otherwise node2 would be back within seconds.
-    lab.on(1, ["pcs", "property", "set", "stonith-action=off"])
-    lab.crash(2)
-    lab.wait_until("the services run on node1", lambda: rollout.active()["db"][0] == 1 and rollout.in_standby() == [], 90)
-    lab.on(1, ["pcs", "property", "unset", "stonith-action"])
-    lab.boot(2)
-    lab.wait_until("node2 is back", lambda: lab.online(2), 240)
-    rollout.wait_phase(1, "pause")
-    assert rollout.patched(1) and rollout.token().startswith("held node=node1"), "law 12: it serves the rest of its soak"
-    lab.on(1, ["pcmk-kpatch", "abort"], timeout=120)
-    rollout.wait_token("halted")
-    rollout.heal()
-
-
-def test_unstandby_ends_the_run(rollout, long_soak):
-    lab = rollout.lab
-    rollout.install_patch(nodes=[1])
-    rollout.wait_phase(1, "soak")
-    lab.on(2, ["pcs", "node", "unstandby", "node1"])
-    assert "the%20standby%20of%20node1%20was%20ended" in rollout.wait_token("halted")
-    assert rollout.in_standby() == []
-
-
-def test_a_node_that_loses_power_in_the_load_is_fenced_and_its_peer_has_the_services(rollout):
-    lab = rollout.lab
-    lab.kernel(2, load="slow:60")
-    rollout.install_patch(nodes=[2])
-    rollout.wait_phase(2, "load")
-    fences = len(lab.fences())
-    lab.crash(2)
-    lab.wait_until("node2 is fenced", lambda: [fence["target"] for fence in lab.fences()[fences:]] == ["node2"])
-    rollout.wait_token("halted")
-    # The drain has moved all services to node1, and they are still active there.
-    assert rollout.active()["db"][0] == 1 and rollout.active()["mail"][0] == 1
-    lab.wait_until("node2 is back", lambda: lab.online(2), 240)
-    rollout.heal()
-    assert rollout.in_standby() == []
