@@ -1,4 +1,4 @@
-global using PcmkKpatch.Compatibility;
 global using PcmkKpatch.Host;
 global using PcmkKpatch.Livepatch;
 global using PcmkKpatch.Pacemaker;
+global using PcmkKpatch.Stored;

@@ -17,12 +17,15 @@ public sealed class StructureTests
     // Each folder of the core may only use those before it. So every folder can be understood without the later ones.
     private static readonly string[] s_folders =
     [
-        "Cluster", "Kernel", "Schedule", "Configuration", "Runs", "Notices", "Ports", "Checks", "Rollout", "Service",
-        "Metrics", "LiveStatus",
+        "Cluster", "Protocol", "Kernel", "Schedule", "Configuration", "Runs", "History", "Notices", "Ports", "Checks",
+        "Approved", "Updates", "Steps", "Changes", "Rollout", "Service", "Metrics", "LiveStatus",
     ];
 
+    // Each lists something of all folders: their ports, their checks, and the work that they make due.
+    private static readonly string[] s_lists = ["NodePorts", "Preflight", "DueWork"];
+
     // It knows the earlier releases, and may use every folder. Only these types of the core ask it, in one line each.
-    private const string Compatibility = "Compatibility";
+    private const string Stored = "Stored";
     private static readonly string[] s_hooks = ["Metadata", "ParameterChecks", "ParameterReader", "Preflight", "Run"];
 
     private static readonly IReadOnlyList<SyntaxTree> s_code =
@@ -44,7 +47,7 @@ public sealed class StructureTests
                 .That().ResideInNamespace($"PcmkKpatch.Core.{s_folders[i]}")
                 .ShouldNot().HaveDependencyOnAny([.. s_folders[(i + 1)..].Select(later => $"PcmkKpatch.Core.{later}")])
                 .GetResult();
-            violations.AddRange(result.FailingTypeNames ?? []);
+            violations.AddRange((result.FailingTypeNames ?? []).Where(name => !s_lists.Contains(name.Split('.')[^1])));
         }
 
         Assert.That(violations, Is.Empty);
@@ -58,13 +61,13 @@ public sealed class StructureTests
             .Where(name => name.StartsWith("PcmkKpatch.Core.", StringComparison.Ordinal))
             .Select(name => name.Split('.')[2]);
 
-        Assert.That(folders.Distinct(), Is.EquivalentTo(s_folders.Append(Compatibility)));
+        Assert.That(folders.Distinct(), Is.EquivalentTo(s_folders.Append(Stored)));
     }
 
     [Test]
     public void only_the_hooks_use_the_folder_for_earlier_releases()
     {
-        const string Folder = $"PcmkKpatch.Core.{Compatibility}";
+        const string Folder = $"PcmkKpatch.Core.{Stored}";
         var users = Types.InAssembly(typeof(Catalogue).Assembly)
             .That().DoNotResideInNamespace(Folder).And().HaveDependencyOn(Folder).GetTypes();
 
@@ -82,7 +85,7 @@ public sealed class StructureTests
         ];
         bool IsFormer(string text) => text == "fewest" || inAnyText.Any(text.Contains);
         var knowing = s_code
-            .Where(tree => tree.FilePath.StartsWith("src/") && !tree.FilePath.Contains($"/{Compatibility}/"))
+            .Where(tree => tree.FilePath.StartsWith("src/") && !tree.FilePath.Contains($"/{Stored}/"))
             .SelectMany(tree => tree.GetRoot().DescendantTokens())
             .Where(token => !token.IsKind(SyntaxKind.IdentifierToken) && IsFormer(token.ValueText));
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using PcmkKpatch.Core.Compatibility;
+using PcmkKpatch.Core.Stored;
 
 namespace PcmkKpatch.Host;
 

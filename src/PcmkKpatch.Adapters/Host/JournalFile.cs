@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Mono.Unix.Native;
-using PcmkKpatch.Core.Compatibility;
+using PcmkKpatch.Core.Stored;
 
 namespace PcmkKpatch.Host;
 

@@ -1,7 +1,7 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using System.Text;
-using PcmkKpatch.Core.Compatibility;
+using PcmkKpatch.Core.Stored;
 
 namespace PcmkKpatch.Host;
 

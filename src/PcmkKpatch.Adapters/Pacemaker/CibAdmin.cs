@@ -1,6 +1,6 @@
 using System.Security;
 using System.Xml;
-using PcmkKpatch.Core.Compatibility;
+using PcmkKpatch.Core.Stored;
 
 namespace PcmkKpatch.Pacemaker;
 

@@ -82,7 +82,7 @@ internal sealed class CibHolds : IHoldStore
 
     public IReadOnlyCollection<string> ReadLastKnownQuarantines() =>
     [
-        .. CibOnDisk.ReadValues(CibAdmin.QuarantinePrefix).Select(text => Core.Schedule.Quarantine.Parse(text)?.Build)
+        .. CibOnDisk.ReadValues(CibAdmin.QuarantinePrefix).Select(text => Core.Protocol.Quarantine.Parse(text)?.Build)
             .OfType<string>(),
     ];
 

@@ -42,7 +42,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         // Is it this node's turn?
         new(Scope.Cluster, Stage.Acquire, on => on.CheckToken()),
         new(Scope.Cluster, Always | Stage.Evacuation, on => ClusterChecks.Check(on.Cluster)),
-        new(Scope.Cluster, Stage.Acquire, on => Compatibility.FirstReleaseNodes.Check(on.Token, on.Cluster)),
+        new(Scope.Cluster, Stage.Acquire, on => Stored.FirstReleaseNodes.Check(on.Token, on.Cluster)),
         new(Scope.Cluster, Stage.Acquire, on => AgentChecks.CheckStarted(on.Cluster)),
         new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckParameterNames()),
         new(Scope.ThisNode, Stage.Acquire | Stage.Evacuation, on => on.CheckStandby()),

@@ -61,7 +61,7 @@ public static class Metadata
               <parameters>
 
             """);
-        foreach (var parameter in Parameters.All.Concat(Compatibility.FormerParameters.Declare()))
+        foreach (var parameter in Parameters.All.Concat(Stored.FormerParameters.Declare()))
             AddParameter(xml, parameter);
         xml.Append("  </parameters>\n  <actions>\n");
         foreach (var operation in s_operations)

@@ -108,7 +108,7 @@ internal sealed class ParameterReader(Func<string, string?> value)
 
     // The administrator's value, otherwise the default.
     private string ValueOf(Parameter parameter) => value(parameter.Name) is { Length: > 0 } text
-        ? Compatibility.FormerParameters.Translate(parameter.Name, text)
+        ? Stored.FormerParameters.Translate(parameter.Name, text)
         : parameter.Default;
 
     private void Reject(Parameter parameter, string text, string why)

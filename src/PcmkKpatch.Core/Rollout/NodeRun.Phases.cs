@@ -9,28 +9,24 @@ public sealed partial class NodeRun
         new(Phase.Gate, (on, run) => on.Gate(run))
         {
             Limit = (_, _) => s_idleTimeout,
-            IsPublishedAtOnce = true,
         },
         new(Phase.BeforeDrain, (on, run) => on.CallBeforeDrain(run))
         {
             // Only the gate leads there.
             IsSkipped = _ => true,
             Limit = (_, run) => run.Policy.DrainTimeout,
-            IsPublishedAtOnce = true,
         },
         new(Phase.Standby, (on, run) => on.Standby(run))
         {
             IsSkipped = run => run.FoundInStandby || run.Drain == DrainMode.None,
             Limit = (_, _) => s_standbyTimeout,
             IfOverdue = FailAs(Verdict.DrainFailed),
-            IsPublishedAtOnce = true,
         },
         new(Phase.Drain, (on, run) => on.TryUnlessEnded(run, on.Drain))
         {
             IsSkipped = run => run.Drain == DrainMode.None,
             Limit = (_, run) => TimeLeftToDrain(run),
             IfOverdue = FailAs(Verdict.DrainFailed),
-            IsPublishedAtOnce = true,
         },
         new(Phase.Trial, (on, run) => on.WaitForTrial(run))
         {
@@ -42,7 +38,6 @@ public sealed partial class NodeRun
             // On request, phase update makes this call.
             IsSkipped = run => run.Hook is null || run.Update is RunHook,
             Limit = (_, run) => run.Policy.DrainTimeout,
-            IsPublishedAtOnce = true,
         },
         new(Phase.Leave, (on, run) => on.Leave(run))
         {
@@ -63,21 +58,18 @@ public sealed partial class NodeRun
             IsSkipped = run => !run.Work.Reboots,
             Limit = (_, run) => TimeLeftToDrain(run) + (run.Work.IsRebootRequested ? s_rebootTimeout : s_minute),
             IfOverdue = (on, run, overdue) => on.EndReboot(run, overdue.Reason),
-            IsPublishedAtOnce = true,
         },
         new(Phase.Rejoin, (on, run) => on.Rejoin(run))
         {
             IsSkipped = run => !run.Work.LeavesCluster,
             Limit = (_, run) => run.Policy.ConfirmTimeout,
             IfOverdue = FailAs(Verdict.RebootFailed),
-            IsPublishedAtOnce = true,
         },
         new(Phase.Install, (on, run) => on.TryUnlessEnded(run, on.Install))
         {
             IsSkipped = run => run.Patch?.Package is null,
             Limit = (_, _) => s_installTimeout,
             IfOverdue = FailAs(Verdict.InstallFailed),
-            IsPublishedAtOnce = true,
         },
         new(Phase.Load, (on, run) => on.Load(run))
         {
@@ -109,7 +101,6 @@ public sealed partial class NodeRun
         {
             IsSkipped = OnlyAfterFailure,
             ChangesKernel = true,
-            IsPublishedAtOnce = true,
         },
         new(Phase.Join, (on, run) => on.Join(run))
         {
@@ -120,31 +111,26 @@ public sealed partial class NodeRun
             IsSkipped = run => run is not { Hook.IsOver: false, DrainSince: not null },
             Limit = (_, run) => run.Policy.DrainTimeout,
             IfOverdue = (on, run, overdue) => on.EndCall(run, new HookAnswer(overdue.Error)),
-            IsPublishedAtOnce = true,
         },
         new(Phase.Unstandby, (on, run) => on.Unstandby(run))
         {
             IsSkipped = run => run.Drain == DrainMode.None && !run.IsStandbyPending,
-            IsPublishedAtOnce = true,
         },
         new(Phase.Confirm, (on, run) => on.Confirm(run))
         {
             IsSkipped = run => run.IsReleaseRetry,
             Limit = (_, run) => run.ConfirmLimit,
             IfOverdue = (on, run, overdue) => on.GiveUpWaiting(run, overdue.Error),
-            IsPublishedAtOnce = true,
         },
         new(Phase.AfterReturn, (on, run) => on.CallAfterReturn(run))
         {
             IsSkipped = run => run.Hook is not { IsOver: false },
-            IsPublishedAtOnce = true,
         },
         new(Phase.Pause, (on, run) => on.Pause(run))
         {
             IsSkipped = run => !IsSuccess(run) || (run.Policy.Pause == TimeSpan.Zero && run.SoakLeft == TimeSpan.Zero),
             Limit = (on, run) => on.FindPauseLimit(run),
             IfOverdue = (on, run, _) => on.EndPause(run),
-            IsPublishedAtOnce = true,
         },
         new(Phase.Persist, (on, run) => on.PersistPatch(run))
         {
@@ -157,7 +143,6 @@ public sealed partial class NodeRun
         {
             IsSkipped = OnlyAfterFailure,
             ChangesKernel = true,
-            IsPublishedAtOnce = true,
         },
     ];
 
@@ -190,9 +175,6 @@ public sealed partial class NodeRun
 
         /// <summary>A reboot may be the only way out, so it does not end the probation.</summary>
         public bool ChangesKernel { get; init; }
-
-        /// <summary>It is published when it begins. Other phases are only published if the run waits in them.</summary>
-        public bool IsPublishedAtOnce { get; init; }
     }
 
     /// <param name="Reason">That the phase has ended, and why.</param>

@@ -44,7 +44,7 @@ public sealed record Run
     public HookCalls? Hook { get; init; }
 
     /// <summary>How the journal stores <see cref="Work"/>, together with <see cref="Patch"/>.</summary>
-    public Compatibility.StoredWork? NewKernel { get; init; }
+    public Stored.StoredWork? NewKernel { get; init; }
 
     /// <summary>What the run does to its node. A patch for the running kernel is only chosen at the gate.</summary>
     [JsonIgnore]
@@ -277,7 +277,7 @@ public sealed record Run
             <= policy.LongestRun + (last.MoveTimes?.Return ?? TimeSpan.Zero);
 
     public Run With(Work work) =>
-        this with { NewKernel = Compatibility.StoredWork.Of(work), Patch = work.LeavesCluster ? Patch : work.Patch };
+        this with { NewKernel = Stored.StoredWork.Of(work), Patch = work.LeavesCluster ? Patch : work.Patch };
 
     /// <summary>Notes how far that change is.</summary>
     public Run With(Change change) => With(Work.With(change));

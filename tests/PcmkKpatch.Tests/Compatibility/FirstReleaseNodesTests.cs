@@ -1,5 +1,5 @@
 using NUnit.Framework;
-using PcmkKpatch.Core.Compatibility;
+using PcmkKpatch.Core.Stored;
 using PcmkKpatch.Tests.Checks;
 
 namespace PcmkKpatch.Tests.Compatibility;

@@ -1,5 +1,5 @@
 using NUnit.Framework;
-using PcmkKpatch.Core.Compatibility;
+using PcmkKpatch.Core.Stored;
 
 namespace PcmkKpatch.Tests.Compatibility;
 

@@ -31,7 +31,7 @@ public sealed class MetadataTests
         var declared = Document()
             .Descendants("parameter")
             .Select(p => (p.Attribute("name")!.Value, p.Element("content")!.Attribute("default")!.Value));
-        var former = Core.Compatibility.FormerParameters.All.Select(p => (p.Name, p.Default));
+        var former = Core.Stored.FormerParameters.All.Select(p => (p.Name, p.Default));
 
         Assert.That(declared, Is.EqualTo(Parameters.All.Select(p => (p.Name, p.Default)).Concat(former)));
     }

@@ -23,7 +23,7 @@ internal sealed record CibConfiguration
     /// <summary>
     /// The text of the token, or null if it does not exist. In these worlds, an administrator has allowed the rollout.
     /// </summary>
-    public string? Token { get; init; } = Core.Cluster.Token.Free.Text;
+    public string? Token { get; init; } = Core.Protocol.Token.Free.Text;
 
     /// <summary>Permanent standby.</summary>
     public ImmutableDictionary<string, string> Standby { get; init; } = ImmutableDictionary<string, string>.Empty;
@@ -93,7 +93,7 @@ internal sealed class Cib
         set
         {
             if (_configuration.Token != value.Token)
-                ParsedToken = value.Token is { } text ? Core.Cluster.Token.Parse(text) : NoToken;
+                ParsedToken = value.Token is { } text ? Core.Protocol.Token.Parse(text) : NoToken;
             if (_configuration.Rehearsal != value.Rehearsal)
                 ParsedRequest = value.Rehearsal is { } request ? RehearsalRequest.Parse(request) : null;
             _configuration = value;
@@ -107,10 +107,10 @@ internal sealed class Cib
     public string? Token => _configuration.Token;
 
     /// <summary>Stands for a missing token: no rollout may start.</summary>
-    public static readonly Token NoToken = Core.Cluster.Token.Halted(
+    public static readonly Token NoToken = Core.Protocol.Token.Halted(
         "nobody", "none", "none", default, "there is no token");
 
-    public Token ParsedToken { get; private set; } = Core.Cluster.Token.Free;
+    public Token ParsedToken { get; private set; } = Core.Protocol.Token.Free;
 
     public RehearsalRequest? ParsedRequest { get; private set; }
 

@@ -46,7 +46,7 @@ internal sealed class SimAdmin(World world)
             c with
             {
                 Holds = c.Holds.SetItem(
-                    node?.Name ?? "", Core.Schedule.Hold.Of(node?.Name, null, "simulated", null).Text),
+                    node?.Name ?? "", Core.Protocol.Hold.Of(node?.Name, null, "simulated", null).Text),
             });
 
     /// <summary>pcmk-kpatch hold --clear [NODE].</summary>

@@ -1,4 +1,4 @@
-using PcmkKpatch.Core.Compatibility;
+using PcmkKpatch.Core.Stored;
 using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Compatibility;

@@ -94,7 +94,7 @@ public static class FuzzTargets
     private static void ReadWords(string text)
     {
         var token = Token.Parse(text);
-        _ = (token.IsOlderThan(TimeSpan.FromHours(1), s_now), Core.Compatibility.FirstReleaseToken.Parse(text).Time);
+        _ = (token.IsOlderThan(TimeSpan.FromHours(1), s_now), Core.Stored.FirstReleaseToken.Parse(text).Time);
         _ = (Hold.Parse(text).InForce(s_now), Quarantine.Parse(text), NodeState.Parse(text).IsDue);
         _ = RehearsalRequest.Parse(text).IsExpired(s_now);
     }

@@ -1,0 +1,26 @@
+namespace PcmkKpatch.Core.Steps;
+
+/// <summary>Where the services of a node must not go after a change has failed.</summary>
+internal static class Refuge
+{
+    /// <summary>
+    /// The services that the run has found on its node, and the other nodes that have the change. Both are empty if no
+    /// unchanged node is in service. Clones are left out, because only its agent can choose a primary safely.
+    /// </summary>
+    /// <returns>One resource of each service, which takes its group along.</returns>
+    public static (IReadOnlyList<string> Resources, IReadOnlyList<string> Nodes) FindDetours(
+        Run run, ClusterView view, ITrials trials)
+    {
+        var isLeaving = run.Evacuation != Evacuation.None;
+        var subject = isLeaving ? TrialSubject.Of(run.Work) : run.Trial!.Subject;
+        if (subject is null)
+            return ([], []);
+        var changed = new TrialPlanner(view, trials.ReadHistories()).FindPatched(run.Node, subject);
+        if (isLeaving && view.FindOthersInService().All(node => changed.Contains(node.Name)))
+            return ([], []);
+        var resources = view.Resources.Where(resource => resource is { IsClone: false, Bundle: null })
+            .Where(resource => run.ResourceBaseline.GetValueOrDefault(resource.Id)?.Nodes.Contains(run.Node) == true)
+            .GroupBy(resource => ServiceMap.NameOf(resource, isPromoted: false)).Where(group => group.Key is not null);
+        return ([.. resources.Select(group => group.First().Id)], changed);
+    }
+}

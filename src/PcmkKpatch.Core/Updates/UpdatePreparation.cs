@@ -1,0 +1,123 @@
+namespace PcmkKpatch.Core.Updates;
+
+/// <summary>
+/// What a node does for a requested update while it has no run. It downloads its packages, compares their versions with
+/// those of the other nodes, and notes in the request that it is ready, that it is done, or why it cannot take part. No
+/// node is drained before all are ready.
+/// </summary>
+internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
+{
+    private string Node => ports.Host.Node;
+
+    /// <summary>Makes at most one change. The next step reads again what is left to do.</summary>
+    public void Step(Policy policy)
+    {
+        new Following(ports, policy).Step();
+        if (ports.Updates.Read() is not { IsRefused: false } request || !request.IsOpenOn(Node))
+        {
+            CleanUp();
+            return;
+        }
+
+        Note(request, request.IsAgreed ? WatchAgreed(request, ports.Journal.ReadLast()) : Prepare(request, policy));
+    }
+
+    /// <summary>
+    /// The run is about to release its token, and the next node must know how it ended. If this fails, the next step
+    /// makes up for it.
+    /// </summary>
+    public void NoteEnd(Run run) => _ = Fact.Try(() =>
+    {
+        if (run.Update is not null && ports.Updates.Read() is { IsAgreed: true } request && request.IsOpenOn(Node))
+            Note(request, WatchAgreed(request, run));
+        return true;
+    });
+
+    private void Note(UpdateRequest request, UpdateRequest? next)
+    {
+        if (next != request && ports.Updates.Swap(request, next) && next?.IsOpenOn(Node) != true)
+            CleanUp();
+    }
+
+    private UpdateRequest? WatchAgreed(UpdateRequest request, Run? last)
+    {
+        // A hook may give each node another kernel, and the next node must try this one under load (law 12).
+        if (HasUpdated(last, request))
+            return (request with { Kernel = last!.Work.Kernel! }).WithDone(Node);
+        if (request.IsByHook)
+            return request;
+        if (ports.Updater.ReadPrepared(request.Id) is not { Problem: null } prepared)
+            return request.WithRefusal(Node, Catalogue.UpdateLost.With(Node).ToString());
+        var hasNothingToDo = prepared.Changes.Count == 0 && ports.Kernel.Read().Release == request.Kernel;
+        return hasNothingToDo ? request.WithDone(Node) : request;
+    }
+
+    // If the node has gone back to its old kernel, it tries again after you have resumed the rollout.
+    private bool HasUpdated(Run? run, UpdateRequest request) => run?.Update is { IsRebooted: true } update
+        && update.Id == request.Id && ports.Kernel.Read().Release == run.Work.Kernel;
+
+    private UpdateRequest Prepare(UpdateRequest request, Policy policy)
+    {
+        if (clock().Wall - request.Since > UpdateRequest.TimeToPrepare)
+        {
+            var late = string.Join(", ", request.Nodes.Except(request.Ready));
+            return request.WithRefusal(Node, $"{late} did not get ready in {UpdateRequest.TimeToPrepare.Hours} hours");
+        }
+
+        if (request.IsByHook)
+            return ReadyUnless(request, UpdateChecks.CheckHook(policy, Node) ?? FindWhyNoReboot(policy));
+        // One for an earlier request ends by itself.
+        if (ports.Updater.IsPreparing())
+            return request;
+        if (ports.Updater.ReadPrepared(request.Id) is not { } prepared)
+        {
+            ports.Updater.Prepare();
+            return request;
+        }
+
+        return prepared.Problem is { } problem ? request.WithRefusal(Node, problem) : Agree(request, prepared, policy);
+    }
+
+    private UpdateRequest Agree(UpdateRequest request, PreparedUpdate prepared, Policy policy)
+    {
+        var own = UpdateList.Text(prepared);
+        if (own.Length > UpdateList.LongestText)
+            return request.WithRefusal(Node, $"{prepared.Changes.Count} packages are too many to compare");
+        // A restart of the cluster deletes it.
+        if (ports.Updates.ReadList(Node) != own)
+            ports.Updates.PublishList(own);
+        if (request.Ready.Contains(Node))
+            return request;
+        var others = new List<(string, IReadOnlyList<(string, string)>)>();
+        foreach (var other in request.Nodes.Where(other => other != Node))
+        {
+            if (UpdateList.Parse(ports.Updates.ReadList(other), request.Id) is not { } packages)
+                return request;
+            others.Add((other, packages));
+        }
+
+        var issues = UpdateChecks.CheckVersions(Node, ports.Updater.ReadInstalled(), prepared, others);
+        return ReadyUnless(request, issues.FirstOrDefault() ?? FindWhyNoReboot(policy));
+    }
+
+    private UpdateRequest ReadyUnless(UpdateRequest request, Issue? issue) => issue is null
+        ? request.WithReady(Node)
+        : request.WithRefusal(Node, $"{issue}; {issue.Command ?? issue.Remedy}");
+
+    // Otherwise this node would wait for you when the others are updated already. What is unknown is asked again then.
+    private Issue? FindWhyNoReboot(Policy policy)
+    {
+        var levels = policy.Levels(DrainMode.Standby, reboots: true);
+        return RebootSafety.CheckSetup(ports, ports.Cluster.Read(asksDc: false), Node).FirstOrDefault(issue =>
+            levels.LevelOf(issue) == GateLevel.Refuse && !issue.Id.EndsWith(".unknown", StringComparison.Ordinal));
+    }
+
+    /// <summary>Deletes the downloads of a request that is not open on this node.</summary>
+    public void CleanUp()
+    {
+        if (!ports.Updater.HasDownloads())
+            return;
+        ports.Updates.PublishList("");
+        ports.Updater.DeleteDownloads();
+    }
+}
