@@ -33,7 +33,7 @@ NOTICES     := THIRD-PARTY-NOTICES.TXT
 BINARIES    ?= out
 SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/bin/*') \
     $(wildcard src/*/*.csproj src/*/packages.lock.json src/*.props src/*.c Directory.*.props) \
-    src/PcmkKpatch.Adapters/Livepatch/supported-kernels src/PcmkKpatch.Adapters/Livepatch/ask-dnf.py
+    src/PcmkKpatch.Adapters/Livepatch/supported-kernels src/PcmkKpatch.Adapters/Packaging/ask-dnf.py
 
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:

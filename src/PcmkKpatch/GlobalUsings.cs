@@ -2,6 +2,8 @@ global using PcmkKpatch.Commands;
 global using PcmkKpatch.Host;
 global using PcmkKpatch.Livepatch;
 global using PcmkKpatch.Pacemaker;
+global using PcmkKpatch.Packaging;
+global using PcmkKpatch.Reboot;
 global using PcmkKpatch.Report;
 global using PcmkKpatch.Stored;
 global using PcmkKpatch.Updates;

@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>What /etc/default/grub says. An empty value is one that is not set.</summary>
 /// <param name="Default">GRUB_DEFAULT: "saved", or an entry.</param>

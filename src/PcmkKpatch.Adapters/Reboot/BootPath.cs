@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace PcmkKpatch.Host;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>Follows the next boot of this node, from the boot loader to Pacemaker.</summary>
 internal static class BootPath

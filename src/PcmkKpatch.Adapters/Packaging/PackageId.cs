@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>A package in exactly one version. Its text is what rpm and dnf call a NEVRA.</summary>
 internal sealed record PackageId(string Name, string Epoch, string Version, string Release, string Arch)

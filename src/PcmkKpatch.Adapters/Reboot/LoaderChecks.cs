@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>The first steps of a boot: GRUB's configuration, and the arguments that it gives to the kernel.</summary>
 internal static class LoaderChecks

@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>Reads what the answer about a reboot of this node, and the kernel of an update, follow from.</summary>
 internal static class RebootReader

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>Which packages dnf sees, beside the installed ones.</summary>
 internal enum DnfView

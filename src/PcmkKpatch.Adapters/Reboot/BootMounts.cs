@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Host;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>A file system or a swap space that is configured for the boot.</summary>
 /// <param name="Origin">Where that is configured: a file, or a unit.</param>

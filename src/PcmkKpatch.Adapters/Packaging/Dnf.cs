@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>dnf 4's command line, which changes things. Questions go to a <see cref="DnfSession"/>.</summary>
 internal static class Dnf

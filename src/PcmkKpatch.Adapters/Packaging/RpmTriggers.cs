@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>The file triggers of our RPM, which keep a package from loading its live patch.</summary>
 internal static class RpmTriggers

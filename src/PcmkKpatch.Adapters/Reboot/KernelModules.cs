@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>
 /// Does another kernel have the modules that are loaded now? RHEL has some in kernel-modules-extra, which dnf does not

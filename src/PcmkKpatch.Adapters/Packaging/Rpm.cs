@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>What rpm says about installed packages and about files.</summary>
 internal static class Rpm

@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>The kernels of the running kind that dnf knows, with their packages, live patches and advisories.</summary>
 internal sealed class DnfKernels

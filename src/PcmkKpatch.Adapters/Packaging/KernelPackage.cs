@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>The package that has the kernels of one kind: 5.14.0-427.el9.x86_64+rt is in kernel-rt-core.</summary>
 internal sealed class KernelPackage

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>A question to ask-dnf.py.</summary>
 /// <param name="Ask">The method that answers it.</param>

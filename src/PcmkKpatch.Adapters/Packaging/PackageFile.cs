@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>
 /// Reads a package file without installing it. RHEL 8 to 10 have rpm, rpm2cpio and cpio on every node.

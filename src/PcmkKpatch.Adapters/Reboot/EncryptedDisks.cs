@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace PcmkKpatch.Host;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>Does the boot unlock each encrypted disk that it needs, without you?</summary>
 internal static partial class EncryptedDisks

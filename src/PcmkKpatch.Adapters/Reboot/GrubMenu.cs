@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>GRUB's environment, as "grub-editenv list" prints it.</summary>
 internal static class GrubVariables

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>
 /// The CVEs that installed kernels and live patches fix. rpm needs seconds for the changelog of a kernel.

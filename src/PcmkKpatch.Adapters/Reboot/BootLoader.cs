@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Mono.Unix.Native;
 
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>
 /// GRUB, whose tools have other names on each distribution. RHEL also has grubby, which knows the menu in

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Host;
 
 /// <summary>
 /// Each candidate has a folder with its id as the name. It has the copy, a file for each mark, and the file "seen" with

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace PcmkKpatch.Host;
+namespace PcmkKpatch.Reboot;
 
 /// <summary>The properties of a unit, as "systemctl show" prints them. Some have several lines.</summary>
 internal sealed partial class UnitProperties(ILookup<string, string> values)

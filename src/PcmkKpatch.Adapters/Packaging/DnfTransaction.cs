@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Livepatch;
+namespace PcmkKpatch.Packaging;
 
 /// <summary>What dnf would do.</summary>
 /// <param name="Arriving">The versions that come.</param>
