@@ -13,6 +13,7 @@ public sealed class StructureTests
     private const int LongestLine = 120;
     private const int LongestMethod = 50;
     private const int LongestProse = 100;
+    private const int MostFiles = 25;
 
     // Each folder of the core may only use those before it. So every folder can be understood without the later ones.
     private static readonly string[] s_folders =
@@ -91,6 +92,12 @@ public sealed class StructureTests
 
         Assert.That(knowing.Select(token => Where(token.Parent!)), Is.Empty);
     }
+
+    [Test]
+    public void no_folder_is_a_long_flat_list() => Assert.That(
+        s_code.Select(tree => Path.GetDirectoryName(tree.FilePath)!).Where(folder => folder.StartsWith("src/"))
+            .CountBy(folder => folder).Where(folder => folder.Value > MostFiles),
+        Is.Empty);
 
     [Test]
     public void each_phase_has_its_row_in_the_table() =>
