@@ -101,7 +101,7 @@ public sealed class StructureTests
 
     [Test]
     public void each_phase_has_its_row_in_the_table() =>
-        Assert.That(NodeRun.Phases, Is.EqualTo(Enum.GetValues<Phase>()));
+        Assert.That(RolloutWorker.Phases, Is.EqualTo(Enum.GetValues<Phase>()));
 
     // The text of a file or an answer is not broken.
     [Test]

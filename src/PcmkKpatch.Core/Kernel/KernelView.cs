@@ -43,6 +43,10 @@ public sealed record KernelView
     public IReadOnlyList<string> NamesInForce =>
         PatchOrder.NewestOfEach(Patches.Where(patch => patch.InForce).Select(patch => patch.Name));
 
+    /// <summary>The names of all patches in force, also of those that a newer one covers.</summary>
+    public IReadOnlyList<string> ListInForce() =>
+        [.. Patches.Where(patch => patch.InForce).Select(patch => patch.Name).Order(StringComparer.Ordinal)];
+
     public LivePatch? Patch(string name) => Patches.FirstOrDefault(patch => patch.Name == name);
 
     /// <summary>True if exactly this build is in force for every task.</summary>

@@ -1,42 +1,45 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>The phase that waits until a run is due and may begin, and takes the token: acquire.</summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
     // A window may stay closed for weeks, and each poll starts processes. But when it opens, no node may notice that so
     // late that it loses its turn.
     private static readonly TimeSpan s_windowPoll = TimeSpan.FromSeconds(30);
 
-    private StepResult Acquire(Run run)
+    private Outcome Acquire(Run run)
     {
         // This node was made from a copy of another node's disk. The next worker begins a run of its own.
-        if (run.Node != ports.Host.Node)
-            return StepResult.Done($"the run in the journal belongs to {run.Node}");
-        var token = ports.Tokens.Read();
+        if (run.Node != Ports.Host.Node)
+            return Stay(StepResult.Done($"the run in the journal belongs to {run.Node}"));
+        var token = Ports.Tokens.Read();
         if (token?.IsHeldOn(run.Node) == true)
             return ContinueWithToken(run, token);
         run = run.WithoutBaseline();
         // Our standby stops the agent too. An old CIB that was pushed from a file may have brought it back.
-        if (ports.Host.ReadPolicy() is not { } policy)
-            return ports.Cluster.ReadStandby().IsOurs
-                ? Recover(run, token: null, "in the standby of pcmk-kpatch, but without a run")
-                : StepResult.Done("the agent is stopped on this node");
+        if (Ports.Host.ReadPolicy() is not { } policy)
+            return Ports.Cluster.ReadStandby().IsOurs
+                ? EndLostRun(run, token: null, "in the standby of pcmk-kpatch, but without a run")
+                : Stay(StepResult.Done("the agent is stopped on this node"));
 
         run = run with { Policy = policy };
-        new Halts(ports.Halts).Remember(token);
+        new Halts(Ports.Halts).Remember(token);
         return ParkAfterTrial(run, token) ?? AcquireForWork(run, token);
     }
 
-    private StepResult AcquireForWork(Run run, Token? token)
+    private Outcome AcquireForWork(Run run, Token? token)
     {
         var policy = run.Policy;
         // A requested rehearsal comes first. It does not matter whether a patch is due.
         run = WithRequestedRehearsal(run);
-        new UpdatePreparation(ports, clock).Step(policy);
-        var kernel = ports.Kernel.Read();
-        var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, ports) : [new DueTask()];
+        new UpdatePreparation(Ports, Clock).Step(policy);
+        var kernel = Ports.Kernel.Read();
+        var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, Ports) : [new DueTask()];
         // A rehearsal, and a run that you start by hand, do not need an allowed rollout.
-        var isPrivate = token is null && (run.Rehearsal is not null || ports.Host.IsDebugStart);
+        var isPrivate = token is null && (run.Rehearsal is not null || Ports.Host.IsDebugStart);
         var checks = PreflightOf(run.With(Work.None), kernel) with
         {
             Token = token,
@@ -49,24 +52,24 @@ public sealed partial class NodeRun
         if (choice is { Chosen: null, Refused.Count: 0 })
             return EndWithoutWork();
         if (choice.Chosen is not { } chosen)
-            return WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported));
+            return Stay(WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported)));
         if (LateNodes.Find(asked) is { } late)
-            return WaitFor(run, late);
+            return Stay(WaitFor(run, late));
         // The gate chooses the patch for the running kernel again.
         var (work, patch) = (chosen.Work.LeavesCluster ? chosen.Work : Work.None, chosen.Work.PatchAlone);
         if (Turns.FindNodeAhead(run.With(work), token, patch, asked.Cluster) is { } ahead)
             return WaitForTurnOf(ahead, run);
         // If the DC still sleeps because of the last release, wait for it here, and not with the token.
-        var view = ports.Cluster.Read();
+        var view = Ports.Cluster.Read();
         return WaitWhileMoving(run, view) ?? LetBetterNodeBegin(run, token, patch, view)
             ?? TakeToken(run.With(WithPatch(work, policy)) with { HasPrivateToken = isPrivate }, token, view, due);
     }
 
     // An update may have been withdrawn during this step, and no other step follows.
-    private StepResult EndWithoutWork()
+    private Outcome EndWithoutWork()
     {
-        new UpdatePreparation(ports, clock).CleanUp();
-        return StepResult.Done("no patch is due on this node");
+        new UpdatePreparation(Ports, Clock).CleanUp();
+        return Stay(StepResult.Done("no patch is due on this node"));
     }
 
     // A reboot and a patch may be due. If the patch only waits for its window, report what prevents the reboot. But do
@@ -84,15 +87,11 @@ public sealed partial class NodeRun
             ? work.WithPatch(ChoosePatch(policy, release))
             : work;
 
-    // Null if there is none, or if it is unusable.
-    private PatchModule? ChoosePatch(Policy policy, string release) =>
-        (ports.ChoosePatch(policy, release) as PatchChoice.Found)?.Module;
-
     private Run WithRequestedRehearsal(Run run)
     {
-        var request = ports.Rehearsals.Read();
+        var request = Ports.Rehearsals.Read();
         var isRequested = request is not null
-            && RehearsalNotes.IsWanted(request, run.Node, ports.Journal.ReadRehearsals(), Now.Wall);
+            && RehearsalNotes.IsWanted(request, run.Node, Ports.Journal.ReadRehearsals(), Now.Wall);
         if (!isRequested)
             return run with { Rehearsal = null };
         return run.Rehearsal?.Id == request!.Id ? run : run with { Rehearsal = new RehearsalNotes { Id = request.Id } };
@@ -104,19 +103,19 @@ public sealed partial class NodeRun
         run = isAway ? run.Waiting(Now) : run with { WaitingSince = null };
         // The last run has just released the token, and publishes in a moment that its node is back in service. If that
         // takes longer, the token was freed by hand.
-        if (isAway && run.TimeWaited(Now) < RunTimes.ShortWait)
-            return WaitForNode(run, issue.Why) with { After = s_poll };
+        if (isAway && run.TimeWaited(Now) < ShortWait)
+            return WaitForNode(run, issue.Why) with { After = Poll };
         // While the window is closed, there is time for everything but what you have just requested.
         var isClosed = run.Rehearsal is null && issue.Id != Catalogue.UpdatePreparing.Id
             && run.Policy.Timetable().Open(Now.Wall) is null;
         // Each question about the replicas logs in to a database.
         var isLong = isClosed || ScheduleChecks.IsOfTimetable(issue.Id) || issue.Id == Catalogue.ScheduleMinAge.Id
             || issue.Id == Catalogue.ReplicaBehind.Id || issue.Id == Catalogue.ReplicaUnknown.Id;
-        var poll = isLong ? s_windowPoll : s_idlePoll;
+        var poll = isLong ? s_windowPoll : IdlePoll;
         // Before the first rollout, it is normal that none is allowed. Later, something has deleted the token. A run
         // that you started by hand before the first rollout had a token of its own.
         var isFirstRollout = issue.Id == Catalogue.TokenMissing.Id
-            && ports.Journal.ReadLast() is null or { HasPrivateToken: true };
+            && Ports.Journal.ReadLast() is null or { HasPrivateToken: true };
         if (issue.Kind.ActionRequired && !isFirstRollout)
         {
             return StepResult.WaitForYou(run, poll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy)) with
@@ -127,9 +126,9 @@ public sealed partial class NodeRun
         }
 
         // You want a run now. So debug-start fails at once, and does not wait for a window or the end of a hold.
-        if (ports.Host.IsDebugStart && issue.Id.StartsWith("schedule.", StringComparison.Ordinal))
+        if (Ports.Host.IsDebugStart && issue.Id.StartsWith("schedule.", StringComparison.Ordinal))
         {
-            return StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy)) with
+            return StepResult.WaitForYou(run, IdlePoll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy)) with
             {
                 State = NodeState.WaitingFor(issue),
                 IsReportedElsewhere = true,
@@ -143,54 +142,54 @@ public sealed partial class NodeRun
 
     // A node that has just joined publishes its quarantine before the cluster is idle. If the cluster stays busy, take
     // the token all the same, because the gate reports that.
-    private StepResult? WaitWhileMoving(Run run, ClusterView view)
+    private Outcome? WaitWhileMoving(Run run, ClusterView view)
     {
         if (view.IsDcIdle || Turns.HasWaitedEnough(run))
             return null;
         run = run.Waiting(Now);
         var poll = PollWhileMoving(run.TimeWaited(Now));
-        return WaitForNode(run, "the cluster is still moving resources") with { After = poll };
+        return Stay(WaitForNode(run, "the cluster is still moving resources") with { After = poll });
     }
 
-    private StepResult? LetBetterNodeBegin(Run run, Token? token, PatchModule? patch, ClusterView view) =>
-        Turns.FindBetterNode(run, token, patch, view) is { } better && ports.Tokens.Swap(token, Token.FreeFor(better))
+    private Outcome? LetBetterNodeBegin(Run run, Token? token, PatchModule? patch, ClusterView view) =>
+        Turns.FindBetterNode(run, token, patch, view) is { } better && Ports.Tokens.Swap(token, Token.FreeFor(better))
             ? WaitForTurnOf(better, run)
             : null;
 
-    private StepResult WaitForTurnOf(string next, Run run) =>
-        WaitForNode(run.Waiting(Now), $"it is the turn of {next}");
+    private Outcome WaitForTurnOf(string next, Run run) =>
+        Stay(WaitForNode(run.Waiting(Now), $"it is the turn of {next}"));
 
     private static StepResult WaitForNode(Run run, string why) =>
-        StepResult.Wait(run, s_idlePoll, $"waiting for the token: {why}") with { State = NodeState.WaitingForNode };
+        StepResult.Wait(run, IdlePoll, $"waiting for the token: {why}") with { State = NodeState.WaitingForNode };
 
-    private StepResult TakeToken(Run run, Token? token, ClusterView view, IReadOnlyList<DueTask> due)
+    private Outcome TakeToken(Run run, Token? token, ClusterView view, IReadOnlyList<DueTask> due)
     {
-        if (token is not null && new Halts(ports.Halts).FindLost(run.Node, Now.Wall) is { } halted)
+        if (token is not null && new Halts(Ports.Halts).FindLost(run.Node, Now.Wall) is { } halted)
         {
-            _ = ports.Tokens.Swap(token, halted);
-            return StepResult.Wait(run, s_readBack, $"{halted.Node}: {halted.Reason}");
+            _ = Ports.Tokens.Swap(token, halted);
+            return Wait(run, ReadBack, $"{halted.Node}: {halted.Reason}");
         }
 
         // Journal the run before it takes the token. The baseline is the largest part of the record, so the journal has
         // enough space for it later. And if the worker is killed right after it took the token, it knows its run.
-        ports.Journal.Write(run with { ResourceBaseline = Baseline.Of(view) });
+        Ports.Journal.Write(run with { ResourceBaseline = Baseline.Of(view) });
         // If this node crashes during the load and never comes back, only the token says which patch it was.
         var build = DueWork.FindPatch(due)?.BuildId ?? "";
-        return ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, UseOfToken(run), build))
-            ? GoToNext(WithTokenTaken(run))
-            : StepResult.Wait(run, TimeSpan.Zero, "another node took the token first");
+        return Ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, run.UseOfToken(), build))
+            ? GoToNext(run.WithTokenTaken(Now))
+            : Wait(run, TimeSpan.Zero, "another node took the token first");
     }
 
     // This node already has the token. If that is from before this boot, the run was just about to take it, and has
     // journalled its baseline for that. Otherwise the disk was restored, and the run may have crashed this node.
-    private StepResult ContinueWithToken(Run run, Token token)
+    private Outcome ContinueWithToken(Run run, Token token)
     {
         var isOfRun = token.Run == run.Id && (token.Boot == run.Boot || run.ResourceBaseline.Count > 0);
         run = run.WithoutBaseline();
         if (isOfRun)
-            return GoToNext(WithTokenTaken(run));
-        return ports.Journal.FindEnded(token.Run) is { } ended
-            ? StepResult.AtOnce(ReleaseAgain(ended))
-            : Recover(run with { Id = token.Run }, token, "with a token that its journal does not know");
+            return GoToNext(run.WithTokenTaken(Now));
+        return Ports.Journal.FindEnded(token.Run) is { } ended
+            ? AtOnce(RepeatRelease(ended))
+            : EndLostRun(run with { Id = token.Run }, token, "with a token that its journal does not know");
     }
 }

@@ -1,61 +1,61 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
 /// The phases that take the node out of service, and return it: standby, drain, unstandby and confirm.
 /// </summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
-    private static readonly TimeSpan s_standbyTimeout = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan s_publishTimeout = TimeSpan.FromSeconds(2);
-
     private const string AfterFailedHook = "do by hand what the hook could not do. Then: pcmk-kpatch resume";
 
     // PAF recommends a monitor every 15 seconds.
     private static readonly TimeSpan s_primaryMonitor = TimeSpan.FromSeconds(20);
 
-    private StepResult Standby(Run run)
+    private Outcome Standby(Run run)
     {
         if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
-        var standby = ports.Cluster.ReadStandby();
+        var standby = Ports.Cluster.ReadStandby();
         // It was requested earlier, maybe more than once. So it may be written once more.
         if (standby.IsOurs)
             return GoToNext(run);
         if (standby.IsAdministrators)
             return GoToNext(run with { FoundInStandby = true });
         // A shared file system may have been mounted since the gate. During the drain it is too late to notice that.
-        if (CheckLockspaces(run, run.Drain) is [var issue, ..])
+        if (DrainWatch.CheckLockspaces(run, run.Drain) is [var issue, ..])
         {
             return issue.Id == Catalogue.DlmUnknown.Id && !IsOverdue(run)
-                ? StepResult.Wait(run, s_idlePoll, issue.Why)
+                ? Wait(run, IdlePoll, issue.Why)
                 : Refuse(run, issue);
         }
 
         if (IsOverdue(run))
             return Fail(run, Verdict.DrainFailed, "the attribute standby could not be set");
         // The gate has just asked the DC.
-        var view = ports.Cluster.Read(asksDc: false);
+        var view = Ports.Cluster.Read(asksDc: false);
         if (view.Local is { Online: true, Pending: false } && StopReasons.FindLostNode(run, view) is { } lost)
             return Fail(run, Verdict.Refused, $"{lost} was lost before {run.Node} was drained");
-        if (!IsStatePublished(run, view))
-            return StepResult.Wait(run, s_readBack, "publishing that this node is about to be drained");
+        if (!DrainWatch.IsStatePublished(run, view))
+            return Wait(run, ReadBack, "publishing that this node is about to be drained");
         if (CheckLastTime(run, view) is { } refused)
             return refused;
-        if (ports.Cluster.ReadStandby() != standby)
-            return StepResult.Wait(run, s_readBack, $"the standby of {run.Node} has just been changed");
-        ports.Cluster.SetStandby();
+        if (Ports.Cluster.ReadStandby() != standby)
+            return Wait(run, ReadBack, $"the standby of {run.Node} has just been changed");
+        Ports.Cluster.SetStandby();
         // Usually, the CIB has it when crm_attribute returns.
-        return ports.Cluster.ReadStandby().IsOurs
+        return Ports.Cluster.ReadStandby().IsOurs
             ? GoToNext(run with { IsStandbyPending = false })
-            : StepResult.Wait(run, s_readBack, $"putting {run.Node} in standby");
+            : Wait(run, ReadBack, $"putting {run.Node} in standby");
     }
 
     // Laws 4 and 16. Since the gate, a volume may have come into use, or a replica may have fallen behind. Null if the
     // standby may be set.
-    private StepResult? CheckLastTime(Run run, ClusterView view)
+    private Outcome? CheckLastTime(Run run, ClusterView view)
     {
         var began = Now;
-        var checks = new Preflight(ports, run.Policy, run.Node, began)
+        var checks = new Preflight(Ports, run.Policy, run.Node, began)
         {
             Cluster = view,
             Work = Work.Of(run.Patch),
@@ -64,29 +64,27 @@ public sealed partial class NodeRun
         if (checks.Ask(Stage.Standby).Refusal is { } issue)
             return Refuse(run, issue);
         // A database, or your gate_command, may have taken long to answer.
-        if (Now.Uptime - began.Uptime < s_poll)
+        if (Now.Uptime - began.Uptime < Poll)
             return null;
         if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
-        if (StopReasons.FindLostNode(run, ports.Cluster.Read(asksDc: false)) is { } lost)
+        if (StopReasons.FindLostNode(run, Ports.Cluster.Read(asksDc: false)) is { } lost)
             return Fail(run, Verdict.Refused, $"{lost} was lost before {run.Node} was drained");
-        return CheckLockspaces(run, run.Drain) is [var mounted, ..] ? Refuse(run, mounted) : null;
+        return DrainWatch.CheckLockspaces(run, run.Drain) is [var mounted, ..] ? Refuse(run, mounted) : null;
     }
 
-    // Only the report needs them.
-    private IReadOnlyList<Downtime> ReadDowntimes(DateTimeOffset since) =>
-        Fact.Try(() => ports.Cluster.ReadDowntimes(since)).OrNull() ?? [];
+    private Outcome Drain(Run run) => TryUnlessEnded(run, WaitUntilDrained);
 
-    private StepResult Drain(Run run, ClusterView view)
+    private Outcome WaitUntilDrained(Run run, ClusterView view)
     {
-        WakeStoppingLockDaemon(run, view);
+        DrainWatch.WakeStoppingLockDaemon(run, view);
         // If the standby ended during a live migration, Pacemaker might stop the resource on both nodes and start it
         // again: pcmk__primitive_create_actions() in lib/pacemaker/pcmk_sched_primitive.c. So the time limit starts
         // again. This ends, because each migration has a timeout, and one that failed is not tried again. Only if a
         // service is down, the standby ends earlier.
         if (view.ActiveOn(run.Node, resource => resource.Role == "Migrating").Count > 0)
             run = run with { DrainSince = Now.Uptime };
-        if (CheckDrained(run, view) is not [var issue, ..] issues)
+        if (DrainWatch.CheckDrained(run, view) is not [var issue, ..] issues)
             return ContinueDrained(run, view);
         // After the gate, a lockspace came into use that the cluster does not manage. Return to service at once: then
         // resources that are not stopping yet keep running.
@@ -102,74 +100,64 @@ public sealed partial class NodeRun
 
         return IsOverdue(run)
             ? Fail(run, Verdict.DrainFailed, $"not drained after {Seconds(run.DrainLimit)}: {issue.Why}")
-            : StepResult.Wait(run, PollWhileMoving(Elapsed(run)), issue.Why);
+            : Wait(run, PollWhileMoving(Elapsed(run)), issue.Why);
     }
 
     // The node is drained, or does not have to be.
-    private StepResult ContinueDrained(Run run, ClusterView view)
+    private Outcome ContinueDrained(Run run, ClusterView view)
     {
         if (run.Evacuation == Evacuation.Begun)
             return GoTo(run, Phase.Parked);
-        run = run with { DrainRecord = DrainRecord.AfterDrain(run, view, Now, ReadDowntimes) };
+        run = run with { DrainRecord = DrainRecord.AfterDrain(run, view, Now, DrainWatch.ReadDowntimes) };
         if (run.Phase == Phase.Drain && WaitAfterDrain(run, view) is { } wait)
             return wait;
         if (run.Trial is null or { Step: TrialStep.Passed })
-            return ContinueToKernel(run);
+            return ContinueToChanges(run);
         // No service is new to the change.
-        ports.Trials.Send("");
-        return ContinueToKernel(run with { Trial = null });
+        Ports.Trials.Send("");
+        return ContinueToChanges(run with { Trial = null });
     }
 
-    private StepResult ContinueToKernel(Run run) => FindNextPhase(run, run.Phase) switch
+    private Outcome Unstandby(Run run)
     {
-        Phase.Load => ContinueToLoad(run),
-        // A rehearsal compares the node's health with this moment, as a run does with the moment of the load or the
-        // reboot.
-        Phase.Leave or Phase.Reboot or Phase.Verify =>
-            GoToNext(run with { HealthBaseline = ports.Health.ReadBaseline() }),
-        _ => GoToNext(run),
-    };
-
-    private StepResult Unstandby(Run run)
-    {
-        if (ports.Cluster.ReadStandby().IsOurs)
+        if (Ports.Cluster.ReadStandby().IsOurs)
         {
             if (WaitBeforeReturn(run) is { } wait)
                 return wait;
             // Read it again, because you may have put the node in standby during your health_check.
-            if (ports.Cluster.ReadStandby().IsOurs)
-                ports.Cluster.ClearStandby();
+            if (Ports.Cluster.ReadStandby().IsOurs)
+                Ports.Cluster.ClearStandby();
             // Usually, the CIB has changed when crm_attribute returns.
-            if (ports.Cluster.ReadStandby().IsOurs)
-                return StepResult.Wait(run, s_readBack, $"ending the standby of {run.Node}");
+            if (Ports.Cluster.ReadStandby().IsOurs)
+                return Wait(run, ReadBack, $"ending the standby of {run.Node}");
         }
 
         // crm_attribute may have been killed while its write was on the way to the DC. If that write arrived after
         // the token was released, the node would stay in standby.
-        return run.IsStandbyPending && Elapsed(run) < RunTimes.WriteLag
-            ? StepResult.Wait(run, s_poll, "waiting for a standby that was requested earlier and may still be written")
+        return run.IsStandbyPending && Elapsed(run) < WriteLag
+            ? Wait(run, Poll, "waiting for a standby that was requested earlier and may still be written")
             : GoToNext(run);
     }
 
     // A node that crashed returns in our standby, without resources. Until it has joined the cluster, it must not
     // write. Then your health_check decides whether it may run resources, unless only this node can run them.
-    private StepResult? WaitBeforeReturn(Run run)
+    private Outcome? WaitBeforeReturn(Run run)
     {
         // After anything but a crash, the node returns even if the DC is busy.
-        var view = ports.Cluster.Read(asksDc: run.Verdict == Verdict.NodeDown);
-        if (!IsStatePublished(run, view))
-            return StepResult.Wait(run, s_readBack, "publishing that this node is about to return");
+        var view = Ports.Cluster.Read(asksDc: run.Verdict == Verdict.NodeDown);
+        if (!DrainWatch.IsStatePublished(run, view))
+            return Wait(run, ReadBack, "publishing that this node is about to return");
         var isLate = Elapsed(run) > run.Policy.ConfirmTimeout;
         if (view.Local is not { Online: true, Pending: false })
-            return isLate ? null : StepResult.Wait(run, s_poll, $"waiting until {run.Node} has joined the cluster");
-        if (run.Verdict != Verdict.NodeDown || ports.Host.IsAbortRequested()
+            return isLate ? null : Wait(run, Poll, $"waiting until {run.Node} has joined the cluster");
+        if (run.Verdict != Verdict.NodeDown || Ports.Host.IsAbortRequested()
             || Watch.RunProgram(run) is not { } problem)
             return null;
         if (IsNeededAfterCrash(run, view))
             return null;
         return isLate
             ? GoTo(run with { Reason = $"{run.Reason}; it stays in standby, because {problem.Why}" }, Phase.Parked)
-            : StepResult.Wait(run, s_idlePoll, $"{run.Node} is back, but stays in standby: {problem.Why}");
+            : Wait(run, IdlePoll, $"{run.Node} is back, but stays in standby: {problem.Why}");
     }
 
     // If this is still unknown a minute after the limit, the node is parked, because it is unhealthy.
@@ -179,7 +167,7 @@ public sealed partial class NodeRun
         {
             return Stops.FindNeeded(run, view) is { Count: > 0 };
         }
-        catch (ToolFailedException) when (Elapsed(run) > run.Policy.ConfirmTimeout + s_minute)
+        catch (ToolFailedException) when (Elapsed(run) > run.Policy.ConfirmTimeout + Minute)
         {
             return false;
         }
@@ -187,23 +175,23 @@ public sealed partial class NodeRun
 
     // The node is back in service when everything runs again that ran before. This also holds for a run that failed,
     // because the drain of the next node relies on this one. If something does not return, the run ends anyway.
-    private StepResult Confirm(Run run)
+    private Outcome Confirm(Run run)
     {
-        var view = ports.Cluster.Read();
+        var view = Ports.Cluster.Read();
         // If the drain ended early, its stops may still be running.
-        WakeStoppingLockDaemon(run, view);
+        DrainWatch.WakeStoppingLockDaemon(run, view);
         // The standby can reappear after a partition heals, because the other side still had it.
-        if (view.Local is { Online: true, Pending: false, Standby: true } && ports.Cluster.ReadStandby().IsOurs)
+        if (view.Local is { Online: true, Pending: false, Standby: true } && Ports.Cluster.ReadStandby().IsOurs)
             return GoTo(run, Phase.Unstandby);
-        if (EndSteeringIfIdle(run, view) is { } steered)
+        if (SteeringSteps.EndSteeringIfIdle(run, view) is { } steered)
             return steered;
         var missing = FindMissing(run, view);
-        var poll = missing is null ? s_idlePoll : PollWhileMoving(Elapsed(run));
+        var poll = missing is null ? IdlePoll : PollWhileMoving(Elapsed(run));
         // This is asked last, because it starts processes.
-        missing ??= FindMissingStorage(run, view);
+        missing ??= DrainWatch.FindMissingStorage(run, view);
         if (missing is null)
         {
-            run = DrainRecord.AfterReturn(run, view, Now, ReadDowntimes);
+            run = DrainRecord.AfterReturn(run, view, Now, DrainWatch.ReadDowntimes);
             return WaitForPrimary(run, view) ?? EndConfirm(run, view);
         }
 
@@ -211,20 +199,20 @@ public sealed partial class NodeRun
             return GiveUpWaiting(run, missing);
         // What the hook could not do may be why they do not return.
         if (run.Hook is { HasFailed: true })
-            return StepResult.WaitForYou(run, poll, NodeState.JoinRemedy(run.Reason, AfterFailedHook));
+            return WaitForYou(run, poll, NodeState.JoinRemedy(run.Reason, AfterFailedHook));
         return run.FenceWarning is { } warning
-            ? StepResult.WaitForYou(run, poll, $"{run.Node} returns to service, because of this: {warning}")
-            : StepResult.Wait(run, poll, $"waiting for the resources: {missing}");
+            ? WaitForYou(run, poll, $"{run.Node} returns to service, because of this: {warning}")
+            : Wait(run, poll, $"waiting for the resources: {missing}");
     }
 
     // When PAF stops a PostgreSQL replica, the replica keeps its promotion score. Only a monitor of the primary changes
     // it: _check_locations() in PAF's script/pgsqlms. So after a short standby, as in a rehearsal, the old score says
     // that the replica has caught up, although it may not even be connected.
-    private StepResult? WaitForPrimary(Run run, ClusterView view)
+    private Outcome? WaitForPrimary(Run run, ClusterView view)
     {
         static bool IsPaf(ResourceView resource) => resource.Agent.EndsWith(":pgsqlms", StringComparison.Ordinal);
         return Elapsed(run) < s_primaryMonitor && view.ActiveOn(run.Node, IsPaf).Count > 0
-            ? StepResult.Wait(run, s_idlePoll, $"waiting until the primary has checked the replica on {run.Node}")
+            ? Wait(run, IdlePoll, $"waiting until the primary has checked the replica on {run.Node}")
             : null;
     }
 
@@ -236,7 +224,7 @@ public sealed partial class NodeRun
         if (!view.IsDcIdle)
             return "the cluster is still moving resources";
         // Pacemaker empties such a node, but sets no attribute.
-        if (local.Standby && !ports.Cluster.ReadStandby().IsOn)
+        if (local.Standby && !Ports.Cluster.ReadStandby().IsOn)
             return $"{run.Node} is in standby, because a resource failed there (on-fail=standby)";
         // This standby is yours. If it came after the gate, the resources cannot return.
         var hadResources = run.ResourceBaseline.Values.Any(before => before.Nodes?.Contains(run.Node) == true);
@@ -250,7 +238,7 @@ public sealed partial class NodeRun
     }
 
     // The resources are back. Check once more whether the node is healthy under its load.
-    private StepResult EndConfirm(Run run, ClusterView view)
+    private Outcome EndConfirm(Run run, ClusterView view)
     {
         // While the node was down, you may have released its token. Ask only now: before the node has joined, it
         // reads the old CIB from its disk.
@@ -267,38 +255,19 @@ public sealed partial class NodeRun
         var health = Watch.Check(run, view);
         run = Watch.Note(run, health);
         if (health.Problems.Count == 0 && health.Unknown is { } unknown && !IsOverdue(run))
-            return StepResult.Wait(run, s_idlePoll, unknown);
+            return Wait(run, IdlePoll, unknown);
         if (health.IsGood)
             return GoToNext(run);
         var when = run.Drain == DrainMode.None ? "at the end of its run" : "after its resources returned";
         return FailUnhealthy(run, health, when);
     }
 
-    private StepResult GiveUpWaiting(Run run, string missing)
+    private static Outcome GiveUpWaiting(Run run, string missing)
     {
         var reason = $"resources did not return within {Seconds(run.ConfirmLimit)}: {missing}";
         run = run with { HasMissingResources = true };
         return run.Verdict.Halts()
             ? Fail(run, run.Verdict, $"{run.Reason}; {reason}")
             : Fail(run, Verdict.ResourcesMissing, reason);
-    }
-
-    // attrd writes the CIB after it has answered. If it wrote later than the standby, the DC would start nothing
-    // before the slowest stop has ended. Do not wait long for a daemon that fails.
-    private bool IsStatePublished(Run run, ClusterView view) => Elapsed(run) > s_publishTimeout
-        || view.Local?.State == NodeState.During(run).ToString();
-
-    // What keeps the node from being drained. If it need not be drained: what keeps the cluster busy.
-    private List<Issue> CheckDrained(Run run, ClusterView view) =>
-    [
-        .. DrainChecks.Check(view, run.Drain),
-        .. LockspaceChecks.CheckRemaining(ports.Lockspaces, ports.Forecast, view, run.Drain, run.StorageBaseline),
-    ];
-
-    // What was left of drain_timeout when the run entered its phase.
-    private static TimeSpan TimeLeftToDrain(Run run)
-    {
-        var left = run.DrainLimit - (run.PhaseSince - (run.DrainSince ?? run.PhaseSince));
-        return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 }

@@ -1,64 +1,65 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>The phases after the node is back in service: pause, persist and release.</summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
-    private static readonly TimeSpan s_persistTimeout = TimeSpan.FromSeconds(60);
-
     // A pause may last for hours, and each look starts processes.
     private static readonly TimeSpan s_pausePoll = TimeSpan.FromSeconds(10);
 
     // The node is patched and back in service. Watch it before the next node may begin: for the parameter pause,
     // or for the rest of its soak if it had to return early (law 12).
-    private StepResult Pause(Run run)
+    private Outcome Pause(Run run)
     {
         if (!run.Verdict.IsSuccess())
             return GoToNext(run);
         if (!HasToken(run))
             return Fail(run, Verdict.TakenAway, "the token was taken away from this run during its pause");
         // The standby can reappear after a partition heals, because the other side still had it.
-        if (ports.Cluster.ReadStandby().IsOurs)
+        if (Ports.Cluster.ReadStandby().IsOurs)
             return GoTo(WithPauseTime(run), Phase.Unstandby);
         var isSoaking = Elapsed(run) < run.SoakLeft;
-        if (ports.Host.IsAbortRequested())
+        if (Ports.Host.IsAbortRequested())
             return isSoaking ? Fail(run, Verdict.Aborted, Stops.DescribeAbort()) : GoToNext(WithPauseTime(run));
-        var view = ports.Cluster.Read(asksDc: false);
+        var view = Ports.Cluster.Read(asksDc: false);
         run = run.WithoutCleanedFailures(view);
         var health = Watch.Check(run, view);
         run = Watch.Note(run, health);
         // If you change the parameter during the pause, the new value counts.
-        var pause = (ports.Host.ReadPolicy() ?? run.Policy).Pause;
+        var pause = (Ports.Host.ReadPolicy() ?? run.Policy).Pause;
         var left = (pause > run.SoakLeft ? pause : run.SoakLeft) - Elapsed(run);
         if (health.Problems.Count > 0 || (left < -HealthWatch.LongestUnknown && Watch.IsUnknownForLong(run)))
             return FailUnhealthy(run, health, isSoaking ? "in the rest of its soak" : "during its pause");
         if (left > TimeSpan.Zero)
         {
             var (poll, what) = isSoaking
-                ? (s_idlePoll, "it serves the rest of its soak")
+                ? (IdlePoll, "it serves the rest of its soak")
                 : (s_pausePoll, "pausing before the next node may begin");
             var progress = $"{run.Node} is {run.Verdict.Word()} and in service; {what}";
-            return StepResult.Wait(run, left < poll ? left : poll, progress);
+            return Wait(run, left < poll ? left : poll, progress);
         }
 
         return health.Unknown is { } unknown
-            ? StepResult.Wait(run, s_pausePoll, unknown)
+            ? Wait(run, s_pausePoll, unknown)
             : GoToNext(WithPauseTime(run));
     }
 
     // The pause is over, but the token cannot be read.
-    private StepResult EndPause(Run run)
+    private Outcome EndPause(Run run)
     {
         var health = Watch.Check(run);
         run = Watch.Note(run, health);
         if (health.IsGood)
             return GoToNext(WithPauseTime(run));
-        return WaitForHealth(run, health) ?? FailUnhealthy(run, health, "during its pause");
+        return Watch.WaitForHealth(run, health) ?? FailUnhealthy(run, health, "during its pause");
     }
 
     // You may change the parameter during the pause. The phase must also end if the parameters cannot be read.
     private TimeSpan FindPauseLimit(Run run)
     {
-        var pause = (Fact.Try(ports.Host.ReadPolicy).OrNull() ?? run.Policy).Pause;
+        var pause = (Fact.Try(Ports.Host.ReadPolicy).OrNull() ?? run.Policy).Pause;
         return pause > run.SoakLeft ? pause : run.SoakLeft;
     }
 
@@ -66,13 +67,13 @@ public sealed partial class NodeRun
 
     // Set up the patch to be loaded at boot. First write a complete copy, then remove the older patches, then rename
     // the copy. So neither a full disk nor a power failure leaves two patches, or half a patch, to be loaded at boot.
-    private StepResult PersistPatch(Run run)
+    private Outcome PersistPatch(Run run)
     {
         if (run.Verdict != Verdict.Patched)
             return GoToNext(run);
         var module = FindFile(run);
-        var boot = ports.Boot.Read(module);
-        var kernel = ports.Kernel.Read();
+        var boot = Ports.Boot.Read(module);
+        var kernel = Ports.Kernel.Read();
         var replaced = FindReplacedPatches(run, boot, kernel);
         // A patch without an order may stay if it is in force, too. A newer one would be covered by this one.
         bool MayStay(string path) => IsInForce(path, kernel) && !(PatchOrder.Compare(NameOf(path), module.Name) > 0);
@@ -86,18 +87,18 @@ public sealed partial class NodeRun
         if (boot.HasModule && replaced.Count == 0 && boot.IsEnabled)
             return GoToNext(run);
         string? Remove(string path) =>
-            WasReplacedInKernel(path, run, kernel) ? ports.Boot.Remove(path) : ports.Boot.SetAside(path);
-        var notCopied = boot is { HasModule: false, Staged: false } ? ports.Boot.Stage(module) : null;
+            WasReplacedInKernel(path, run, kernel) ? Ports.Boot.Remove(path) : Ports.Boot.SetAside(path);
+        var notCopied = boot is { HasModule: false, Staged: false } ? Ports.Boot.Stage(module) : null;
         // You may have installed one of these files yourself, so the log names them.
         var deleted = notCopied is null && replaced.Count > 0
             ? $"; removing what it replaces: {string.Join(", ", replaced)}"
             : "";
         if ((notCopied ?? ReplaceAtBoot(module, boot, replaced, Remove)) is not { } failure)
-            return StepResult.Wait(run, TimeSpan.Zero, $"preparing to load {module.Name} at boot{deleted}");
+            return Wait(run, TimeSpan.Zero, $"preparing to load {module.Name} at boot{deleted}");
         var notYet = $"{module.Name} cannot be prepared for the next boot yet: {failure}{deleted}";
         return IsOverdue(run)
             ? Fail(run, Verdict.NotPersisted, $"{module.Name} is in force, but will not be after a reboot: {failure}")
-            : StepResult.Wait(run, s_idlePoll, notYet);
+            : Wait(run, IdlePoll, notYet);
     }
 
     // Older versions of this patch, and patches that were in force until it was loaded.
@@ -120,32 +121,32 @@ public sealed partial class NodeRun
     private string? ReplaceAtBoot(
         PatchModule module, BootView boot, List<string> replaced, Func<string, string?> remove)
     {
-        if (!boot.IsEnabled && ports.Boot.Enable(module) is { } notEnabled)
+        if (!boot.IsEnabled && Ports.Boot.Enable(module) is { } notEnabled)
             return notEnabled;
         if (replaced.Select(remove).FirstOrDefault(failure => failure is not null) is { } notRemoved)
             return notRemoved;
-        return boot.HasModule ? null : ports.Boot.Commit(module);
+        return boot.HasModule ? null : Ports.Boot.Commit(module);
     }
 
     // The end of every run, successful or not: the token becomes free, or the rollout is halted.
-    private StepResult Release(Run run)
+    private Outcome Release(Run run)
     {
         // A partition may have brought our standby back.
-        if (ports.Cluster.ReadStandby().IsOurs)
+        if (Ports.Cluster.ReadStandby().IsOurs)
             return GoTo(run, Phase.Unstandby);
         if (run.Steering != Steering.None)
-            return EndSteering(run);
+            return SteeringSteps.EndSteering(run);
         if (run.Hook is { IsOver: false })
             return GoTo(run, Phase.AfterReturn);
         if (ChooseDefaultKernel(run) is { } step)
             return step;
         Probation.SetEnd(run, ending => AwaitsTrial(ending, onlyFirst: true));
-        if (IsSuccess(run))
-            new PatchKeeper(ports).NoteSuccess();
+        if (run.IsSuccess())
+            new PatchKeeper(Ports).NoteSuccess();
         var failedDrains = Retries.CountFailedDrains(run);
         if (failedDrains != run.FailedDrains)
-            return StepResult.AtOnce(run with { FailedDrains = failedDrains });
-        var token = ports.Tokens.Read();
+            return AtOnce(run with { FailedDrains = failedDrains });
+        var token = Ports.Tokens.Read();
         if (MayChangeToken(run, token))
             return ReleaseToken(run, token);
         // The success of another node does not cancel this failure. Wait for the token, and then halt the rollout. A
@@ -157,7 +158,7 @@ public sealed partial class NodeRun
                 : "the token, which another version wrote, is free";
             // Journal this: if the node crashes now, it has not released anything.
             run = run with { TokenRelease = TokenRelease.WaitsToHalt };
-            return StepResult.WaitForYou(run, s_idlePoll, $"{run.Reason}. The rollout is halted as soon as {until}");
+            return WaitForYou(run, IdlePoll, $"{run.Reason}. The rollout is halted as soon as {until}");
         }
 
         return EndRun(run, token);
@@ -172,26 +173,26 @@ public sealed partial class NodeRun
             && (token is null or { State: TokenState.Free } || token.IsHeldOn(run.Node));
     }
 
-    private StepResult ReleaseToken(Run run, Token? token)
+    private Outcome ReleaseToken(Run run, Token? token)
     {
         if (!run.IsReleaseRetry)
             QuarantineAfterTrial(run);
-        new UpdatePreparation(ports, clock).NoteEnd(run);
+        new UpdatePreparation(Ports, Clock).NoteEnd(run);
         var after = FindNextToken(run, token);
         var ended = run with { Ended = Now.Wall, TimesPostponed = Retries.CountTimesPostponed(run) };
         if (run is { Rehearsal: null, IsReleaseRetry: false })
             ended = PublishHalt(ended, after);
-        return ports.Tokens.Release(token, after, ended)
-            ? StepResult.Wait(ended with { TokenRelease = TokenRelease.Begun }, s_readBack, "releasing the token")
-            : StepResult.Wait(run, s_readBack, "the token was changed at the same moment; trying again");
+        return Ports.Tokens.Release(token, after, ended)
+            ? Wait(ended with { TokenRelease = TokenRelease.Begun }, ReadBack, "releasing the token")
+            : Wait(run, ReadBack, "the token was changed at the same moment; trying again");
     }
 
     // If this fails, the token is released all the same. The next worker publishes it.
     private Run PublishHalt(Run run, Token? token)
     {
         var hasHalted = token is { State: TokenState.Halted } && !run.Verdict.IsSuccess();
-        if (hasHalted || ports.Journal.ReadLast() is { HasHalted: true })
-            _ = Failures.Catch(() => ports.Halts.Publish(hasHalted ? new Halt(run.Node, run.Id) : null));
+        if (hasHalted || Ports.Journal.ReadLast() is { HasHalted: true })
+            _ = Failures.Catch(() => Ports.Halts.Publish(hasHalted ? new Halt(run.Node, run.Id) : null));
         return run with { HasHalted = hasHalted };
     }
 
@@ -204,13 +205,13 @@ public sealed partial class NodeRun
         if (run.FailedDrains >= Run.MostFailedDrains)
         {
             var reason = $"{run.Node} was drained {run.FailedDrains} times without loading a patch: {run.Reason}";
-            return Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, reason, UseOfToken(run));
+            return Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, reason, run.UseOfToken());
         }
 
         if (run.Verdict.Halts())
         {
             var reason = run.Rehearsal is null ? run.Reason : $"rehearsal failed: {run.Reason}";
-            return Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, reason, UseOfToken(run));
+            return Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, reason, run.UseOfToken());
         }
 
         return run.HasPrivateToken ? null : Token.FreeFor(Turns.ChooseNextNode(run));
@@ -219,33 +220,33 @@ public sealed partial class NodeRun
     // The token is released, but the side of a partition that loses would undo this when the sides meet. So the run
     // only ends if the cluster has quorum, every member is in a known state, and a DC has confirmed it. Another node
     // only takes the token from an idle DC. After that, the DC may be busy with its drain for a long time.
-    private StepResult EndRun(Run run, Token? token)
+    private Outcome EndRun(Run run, Token? token)
     {
         var isTaken = token is { State: TokenState.Held } && !token.IsHeldOn(run.Node);
-        var view = ports.Cluster.Read(asksDc: !isTaken);
+        var view = Ports.Cluster.Read(asksDc: !isTaken);
         var isCertain = view.QuorumByMembership && !view.Nodes.Any(node => node is { IsMember: true, Unclean: true });
-        var isConfirmed = isTaken || view.IsDcIdle || Elapsed(run) > s_idleTimeout;
+        var isConfirmed = isTaken || view.IsDcIdle || Elapsed(run) > IdleTimeout;
         if (!isCertain || !isConfirmed)
-            return StepResult.Wait(run, s_poll, "the token is released; waiting until the cluster has confirmed it");
-        ports.Host.ClearAbort();
+            return Wait(run, Poll, "the token is released; waiting until the cluster has confirmed it");
+        Ports.Host.ClearAbort();
         var ended = run with
         {
             Ended = run.Ended ?? Now.Wall,
             TimesPostponed = Retries.CountTimesPostponed(run),
             NewestKernel = FindNewestKernel(run),
-            ExpectsTrial = IsSuccess(run) && !run.IsByHand && AwaitsTrial(run, onlyFirst: false),
+            ExpectsTrial = run.IsSuccess() && !run.IsByHand && AwaitsTrial(run, onlyFirst: false),
         };
-        return StepResult.Done($"{run.Verdict.Word()}: {run.Reason}", ended) with
+        return Stay(StepResult.Done($"{run.Verdict.Word()}: {run.Reason}", ended) with
         {
             IsRolloutHalted = token is { State: TokenState.Halted or TokenState.Parked },
             IsRolloutComplete = run.Verdict.IsSuccess() && StepNotices.IsRolloutComplete(run.Patch, view),
-        };
+        });
     }
 
     // You may start an older kernel again, and the node is patched there. That does not change the newest one.
     private string? FindNewestKernel(Run run)
     {
-        var before = ports.Journal.ReadLast()?.NewestKernel;
+        var before = Ports.Journal.ReadLast()?.NewestKernel;
         // If the old kernel stayed the default, you can make the new one the default to have it tried again.
         if (!run.HasReachedKernel || run.Work.KeepsOldKernel)
             return before;
@@ -261,5 +262,5 @@ public sealed partial class NodeRun
     private bool AwaitsTrial(Run run, bool onlyFirst) => TrialSubject.Of(run.Work) is { } wanted
         && wanted with { Patch = run.Patch?.Name } is var subject
         && !(onlyFirst && run.Trial is { IsTried: true } trial && trial.Subject.Covers(subject))
-        && new TrialWatch(ports, clock).IsAwaited(subject, run.Policy, run.Work.LeavesCluster, onlyFirst);
+        && new TrialWatch(Ports, Clock).IsAwaited(subject, run.Policy, run.Work.LeavesCluster, onlyFirst);
 }

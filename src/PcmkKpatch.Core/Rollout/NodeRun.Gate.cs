@@ -1,46 +1,44 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>The phase that makes sure, with the token, that nothing prevents the run: gate.</summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
-    private static readonly TimeSpan s_idleTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_attributeTimeout = TimeSpan.FromSeconds(30);
 
-    // After each change of a cluster property, up to Pacemaker 2.1.5: do_pe_invoke_callback() in
-    // daemons/controld/controld_schedulerd.c.
-    private static readonly TimeSpan s_dcSleep = TimeSpan.FromSeconds(1);
-
-    private StepResult Gate(Run run)
+    private Outcome Gate(Run run)
     {
         if (Stops.FindInAnyPhase(run, out var token) is { } stop)
             return Fail(run, stop);
-        if (ports.Host.ReadPolicy() is not { } policy)
+        if (Ports.Host.ReadPolicy() is not { } policy)
             return Fail(run, Ending.AgentStopped);
-        run = run with { Policy = policy, IsByHand = ports.Host.IsDebugStart };
+        run = run with { Policy = policy, IsByHand = Ports.Host.IsDebugStart };
         return run.Trial is { Step: TrialStep.Asked } trial && !run.IsByHand
             ? WaitAtGate(run, trial)
             : TestUpdate(run) ?? AskGate(run, token!);
     }
 
-    private StepResult AskGate(Run run, Token token)
+    private Outcome AskGate(Run run, Token token)
     {
-        var kernel = ports.Kernel.Read();
+        var kernel = Ports.Kernel.Read();
         var chosen = run.Work.LeavesCluster ? null : ChoosePatch(run.Policy, kernel.Release);
         if ((FindWhyNoRebootIsDue(run, kernel) ?? FindWhyPatchChanged(run, chosen, token)) is { } why)
             return TryWithoutReboot(run, kernel, why) ?? Fail(run, Verdict.Refused, why);
         // Up to Pacemaker 2.1.5, the DC sleeps now, because the token was changed. The checks use that time. But with
         // patch=package, dnf may have taken minutes.
-        var isDcAsleep = Elapsed(run) < s_dcSleep;
+        var isDcAsleep = Elapsed(run) < DcSleep;
         // This is usually the only try. Later ones mostly wait until resources have moved, and need no forecast.
         if (isDcAsleep)
-            ports.Forecast.Prepare(run.Node);
+            Ports.Forecast.Prepare(run.Node);
         run = run with
         {
             Patch = run.Rehearsal is null ? chosen : null,
-            FoundInStandby = ports.Cluster.ReadStandby().IsAdministrators,
+            FoundInStandby = Ports.Cluster.ReadStandby().IsAdministrators,
         };
         // The run needs the node's health after the drain. If it can never be read, the run must end before that.
-        _ = ports.Health.ReadBaseline();
+        _ = Ports.Health.ReadBaseline();
         var preflight = PreflightOf(run, kernel) with { AsksDc = !isDcAsleep };
         var gate = preflight.Ask(Stage.Gate);
         if (gate.Refusal is { } refusal)
@@ -50,18 +48,18 @@ public sealed partial class NodeRun
         var risk = preflight.Ask(Stage.Risk);
         // A refusal only counts if the cluster has finished moving resources. While the DC sleeps, that is unknown.
         if (risk.Refusal is not null && isDcAsleep)
-            return StepResult.Wait(run, s_readBack, "");
+            return Wait(run, ReadBack, "");
         if (risk.Refusal is { } danger)
             return WaitForAttributes(run, danger)
                 ?? TryWithoutReboot(run, kernel, danger.ToString()) ?? Refuse(run, danger);
         List<Issue> warnings = [.. gate.Warnings, .. risk.Warnings];
         // This may ask dnf about the next kernel.
         run = run.Rehearsal is null ? run : NoteWhatARunWouldMeet(run, warnings, preflight);
-        var view = ports.Cluster.Read();
+        var view = Ports.Cluster.Read();
         var again = AskAgainIfChanged(run, preflight.Cluster, view) ?? WaitBeforeDrain(run, view) ?? BeginHook(run);
         if (again is not null)
             return again;
-        if (run.Rehearsal is null && !new PatchKeeper(ports).PrepareRun(run, kernel))
+        if (run.Rehearsal is null && !new PatchKeeper(Ports).PrepareRun(run, kernel))
             return Fail(run, Verdict.Refused, "the patch was removed or replaced after the run had taken the token");
         var text = string.Join("; ", warnings.Select(warning => $"warning: {warning}"));
         return BeginDrain(run, view) with { Message = text };
@@ -69,48 +67,48 @@ public sealed partial class NodeRun
 
     // A node that has just returned may lack an attribute that a constraint needs, so some resources cannot run there.
     // For example, ocf:pacemaker:ping deletes "pingd" when it stops, and sets it only some seconds after its start.
-    private StepResult? WaitForAttributes(Run run, Issue danger) =>
+    private Outcome? WaitForAttributes(Run run, Issue danger) =>
         (danger.Id == Catalogue.DrainStranded.Id || danger.Id == Catalogue.SurvivableStranded.Id)
             && Elapsed(run) < s_attributeTimeout
-            ? StepResult.Wait(run, s_idlePoll, danger.Why)
+            ? Wait(run, IdlePoll, danger.Why)
             : null;
 
     // Null if the cluster has finished moving resources. Only an answer of the DC proves that the CIB is newer than our
     // token: a side of a partition that lost the DC shows an old one until it has another.
-    private StepResult? WaitUntilIdle(Run run, ClusterView view)
+    private Outcome? WaitUntilIdle(Run run, ClusterView view)
     {
         if (view.IsDcIdle)
             return null;
         // Your programs may have taken minutes before that. This time never starts again, so the gate always ends.
         run = run.Waiting(Now);
-        if (run.TimeWaited(Now) > s_idleTimeout)
-            return Fail(run, Verdict.Refused, $"the cluster was still moving resources after {Seconds(s_idleTimeout)}");
-        return StepResult.Wait(
+        if (run.TimeWaited(Now) > IdleTimeout)
+            return Fail(run, Verdict.Refused, $"the cluster was still moving resources after {Seconds(IdleTimeout)}");
+        return Wait(
             run, PollWhileMoving(run.TimeWaited(Now)), "waiting until the cluster has finished moving resources");
     }
 
     // Your programs may have taken minutes. If resources move now, or another node has left since, the forecast is out
     // of date. Then the next step asks all checks again.
-    private StepResult? AskAgainIfChanged(Run run, ClusterView before, ClusterView view)
+    private Outcome? AskAgainIfChanged(Run run, ClusterView before, ClusterView view)
     {
         if (WaitUntilIdle(run, view) is { } busy)
             return busy;
         static IEnumerable<string> Others(ClusterView view) => view.FindOthersInService().Select(node => node.Name);
         var left = Others(before).Except(Others(view));
         return left.FirstOrDefault() is { } other
-            ? StepResult.Wait(run, s_readBack, $"{other} went out of service, so all checks are asked again")
+            ? Wait(run, ReadBack, $"{other} went out of service, so all checks are asked again")
             : null;
     }
 
     // If only the reboot is refused, the patch for the running kernel does not wait for it. Null if none can be loaded.
-    private StepResult? TryWithoutReboot(Run run, KernelView kernel, string why)
+    private Outcome? TryWithoutReboot(Run run, KernelView kernel, string why)
     {
         if (!run.Work.LeavesCluster)
             return null;
-        var due = DueWork.Find(reboot: null, ports.ChoosePatch(run.Policy, kernel.Release), kernel);
+        var due = DueWork.Find(reboot: null, Ports.ChoosePatch(run.Policy, kernel.Release), kernel);
         var checks = PreflightOf(run.With(Work.None), kernel) with { NeedsToken = false };
         return DueWork.Choose(due, task => checks.For(task).Ask(Stage.Acquire).Refusal).Chosen is not null
-            ? StepResult.AtOnce(run.With(Work.None)) with { Message = $"not rebooted: {why}" }
+            ? AtOnce(run.With(Work.None)) with { Message = $"not rebooted: {why}" }
             : null;
     }
 
@@ -120,9 +118,9 @@ public sealed partial class NodeRun
         if (!run.Work.LeavesCluster)
             return null;
         if (run.Work.Changes is [BootKernel planned, ..]
-            && DueWork.ReadReboot(run.Policy, kernel, ports)?.To != planned.To)
+            && DueWork.ReadReboot(run.Policy, kernel, Ports)?.To != planned.To)
             return $"{run.Node} does not start {planned.To} next any more";
-        return ports.Cluster.ReadStandby().IsAdministrators
+        return Ports.Cluster.ReadStandby().IsAdministrators
             ? $"an administrator put {run.Node} in standby, so it is not rebooted"
             : null;
     }
@@ -138,7 +136,7 @@ public sealed partial class NodeRun
     };
 
     // The gate is open. Journal what the cluster looks like now, because it must look like this again afterwards.
-    private StepResult BeginDrain(Run run, ClusterView view)
+    private Outcome BeginDrain(Run run, ClusterView view)
     {
         run = WithBaselines(run, view);
         return run.Drain == DrainMode.None ? ContinueDrained(run, view) : GoToNext(run);
@@ -146,13 +144,13 @@ public sealed partial class NodeRun
 
     private Run WithBaselines(Run run, ClusterView view)
     {
-        var locks = run.Drain == DrainMode.None ? [] : ports.Lockspaces.Read().Uses();
+        var locks = run.Drain == DrainMode.None ? [] : Ports.Lockspaces.Read().Uses();
         var grows = run.Drain != DrainMode.None && (run.Policy.DrainTimeoutGrows || run.Policy.ConfirmTimeoutGrows);
         return run with
         {
             DrainSince = Now.Uptime,
-            MoveTimes = grows ? ports.Forecast.MoveTimes(run.Node) : null,
-            IsStandbyPending = !RowOf(Phase.Standby).IsSkipped(run),
+            MoveTimes = grows ? Ports.Forecast.MoveTimes(run.Node) : null,
+            IsStandbyPending = run.NeedsStandby(),
             NodeBaseline = [.. view.Nodes.Where(node => !node.IsLost).Select(node => node.Name)],
             AttributeBaseline = NeededNode.FindAttributes(view),
             ResourceBaseline = Baseline.Of(view),
@@ -165,7 +163,7 @@ public sealed partial class NodeRun
     private Run NoteWhatARunWouldMeet(Run run, List<Issue> warnings, Preflight rehearsal)
     {
         var kernel = rehearsal.Kernel;
-        var due = DueWork.Read(run.Policy, kernel, ports);
+        var due = DueWork.Read(run.Policy, kernel, Ports);
         var ofPatch = rehearsal with { IsRehearsal = false, Work = Work.Of(DueWork.FindPatch(due)) };
         var work = due.Select(task => task.Work).FirstOrDefault(work => work.LeavesCluster) ?? Work.None;
         var realRun = ofPatch with { Work = work };
@@ -173,7 +171,7 @@ public sealed partial class NodeRun
             [.. warnings, .. ofPatch.Find(Scope.Patch, Stage.Gate), .. realRun.Find(Scope.Reboot, Stage.Gate)];
         issues.AddRange(due.Select(task => task.Unusable).OfType<Issue>());
         if (work.Update is InstallPackages
-            && UpdateChecks.CheckTransaction(ports.Updater, work, kernel, run.Node) is { } ofUpdate)
+            && UpdateChecks.CheckTransaction(Ports.Updater, work, kernel, run.Node) is { } ofUpdate)
             issues.Add(ofUpdate);
         // A reboot always drains the node, and gates cannot switch off all of its checks.
         if (work.LeavesCluster)

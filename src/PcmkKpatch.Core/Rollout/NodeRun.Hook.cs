@@ -1,27 +1,30 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
 /// The phases that call your hook: before-drain, drained, before-return and after-return. A call ends with the worker,
 /// and the next worker repeats it. A call that fails halts the rollout, but never keeps a node out of service.
 /// </summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
     // The gate is open. Null if the drain may begin.
-    private StepResult? BeginHook(Run run) => run is { Hook: null, Policy.Hook: { } program }
+    private static Outcome? BeginHook(Run run) => run is { Hook: null, Policy.Hook: { } program }
         ? GoTo(run with { Hook = new HookCalls(program) }, Phase.BeforeDrain)
         : null;
 
     // The hook may move services, so the run passes the gate again.
-    private StepResult CallBeforeDrain(Run run) =>
+    private Outcome CallBeforeDrain(Run run) =>
         CallBeforeChange(run, () => Stops.FindInAnyPhase(run), () => GoTo(run, Phase.Gate));
 
     // Each call has drain_timeout for itself.
-    private StepResult CallDrained(Run run) => CallBeforeChange(
+    private Outcome CallDrained(Run run) => CallBeforeChange(
         run,
         () => Stops.FindInAnyPhase(run) ?? Stops.FindBeforeChange(run, Stops.ReadWhileWaiting(run)),
-        () => ContinueToKernel(run with { DrainSince = run.DrainSince + Elapsed(run) }));
+        () => ContinueToChanges(run with { DrainSince = run.DrainSince + Elapsed(run) }));
 
-    private StepResult CallBeforeChange(Run run, Func<Ending?> findEnd, Func<StepResult> next)
+    private Outcome CallBeforeChange(Run run, Func<Ending?> findEnd, Func<Outcome> next)
     {
         var end = findEnd();
         if (end is not null)
@@ -34,12 +37,12 @@ public sealed partial class NodeRun
             : next() with { Message = Describe(run, "has succeeded") };
     }
 
-    private StepResult CallBeforeReturn(Run run)
+    private Outcome CallBeforeReturn(Run run)
     {
         // After a crash, the hook may need the cluster.
         var view = Stops.ReadWhileWaiting(run);
         if (view.Local is not { Online: true, Pending: false } && Elapsed(run) <= run.Policy.DrainTimeout / 2)
-            return StepResult.Wait(run, s_idlePoll, $"waiting until {run.Node} has joined the cluster");
+            return Wait(run, IdlePoll, $"waiting until {run.Node} has joined the cluster");
         var needed = Stops.FindNeeded(run, view);
         bool IsNeeded() => (needed = Stops.FindNeeded(run, Stops.ReadWhileWaiting(run))) is { Count: > 0 };
         var answer = needed is { Count: > 0 } ? new HookAnswer(null) : CallOnWayBack(run, IsNeeded);
@@ -47,25 +50,25 @@ public sealed partial class NodeRun
             ? GoToNext(run) with { Message = Describe(run, $"gave way to {string.Join(", ", needed)}") }
             : EndCall(run, answer);
         // The call may have taken minutes, in which nobody has watched the kernel.
-        var isWatched = run is { HasReachedKernel: true, HealthBaseline: not null } && !IsKernelUnsafe(run);
+        var isWatched = run is { HasReachedKernel: true, HealthBaseline: not null } && !run.IsKernelUnsafe();
         return isWatched && Watch.CheckKernel(run) is { Problems.Count: > 0 } health
             ? FailUnhealthy(run, health, "before its return")
             : next;
     }
 
-    private StepResult CallAfterReturn(Run run) =>
+    private Outcome CallAfterReturn(Run run) =>
         EndCall(run with { Hook = run.Hook! with { IsOver = true } }, CallOnWayBack(run, mustEnd: () => false));
 
     // These calls are also owed after an abort. Only one that you type meanwhile ends them.
     private HookAnswer CallOnWayBack(Run run, Func<bool> mustEnd)
     {
-        var (before, isAborted) = (ports.Host.ReadLastAbort(), false);
-        var answer = CallHook(run, () => (isAborted = ports.Host.ReadLastAbort() != before) || mustEnd());
+        var (before, isAborted) = (Ports.Host.ReadLastAbort(), false);
+        var answer = CallHook(run, () => (isAborted = Ports.Host.ReadLastAbort() != before) || mustEnd());
         return isAborted ? answer with { Failure = $"it was ended, because {Stops.DescribeAbort()}" } : answer;
     }
 
     // The node is on its way back, and continues in any case.
-    private StepResult EndCall(Run run, HookAnswer answer)
+    private static Outcome EndCall(Run run, HookAnswer answer)
     {
         if (answer.Failure is not { } failure)
             return GoToNext(run) with { Message = Describe(run, "has succeeded") };
@@ -87,7 +90,7 @@ public sealed partial class NodeRun
         if (left <= TimeSpan.Zero && run.Phase != Phase.AfterReturn)
             return new HookAnswer($"it did not end within {Seconds(run.Policy.DrainTimeout)}");
         var limit = run.Phase == Phase.AfterReturn ? run.Policy.DrainTimeout : left;
-        return ports.Host.RunHook(HookCall.Of(run, run.Phase), limit, mustEnd);
+        return Ports.Host.RunHook(HookCall.Of(run, run.Phase), limit, mustEnd);
     }
 
     private static string Describe(Run run, string what) => $"the hook {HookCall.Of(run, run.Phase)} {what}";

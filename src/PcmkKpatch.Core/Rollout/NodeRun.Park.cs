@@ -1,14 +1,17 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>The phase of a node that has failed, and waits for you: parked.</summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
     // The node is not safe. It stays out of service, with the token, until you abort the run or reboot the node.
-    private StepResult Park(Run run)
+    private Outcome Park(Run run)
     {
         // If the node never rebooted, its new kernel is not the cause, and stays the default.
         var returned = run.Verdict == Verdict.RebootFailed ? run with { Verdict = Verdict.Aborted } : run;
-        if (ports.Host.IsAbortRequested())
+        if (Ports.Host.IsAbortRequested())
             return ReturnToService(returned);
         var view = Stops.ReadWhileWaiting(run);
         if (Stops.FindEndOfStandby(run, view) is { } end)
@@ -25,12 +28,12 @@ public sealed partial class NodeRun
             var whatHelps = $"run on {run.Node}: pcmk-kpatch abort. Only {run.Node} can run {run.NeededFor}; "
                 + $"it is parked because {reason}";
             // Other nodes and crm_mon only show the beginning of this text, so it begins with the outage.
-            return StepResult.WaitForYou(
-                run, s_idlePoll, NodeState.JoinRemedy($"parked: {NodeState.Outage}", whatHelps));
+            return WaitForYou(
+                run, IdlePoll, NodeState.JoinRemedy($"parked: {NodeState.Outage}", whatHelps));
         }
 
         var whatToDo = ParkedAdvice.Find(parked);
-        return StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy($"parked: {reason}", whatToDo));
+        return WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {reason}", whatToDo));
     }
 
     // If this is unknown now, the last answer counts. So the node is always reported as parked, and not once more with
@@ -44,17 +47,17 @@ public sealed partial class NodeRun
     // begins. If another node has the token, or has halted the rollout for its own failure, leave that alone.
     private Token KeepTokenParked(Run run, string reason)
     {
-        var token = ports.Tokens.Read();
+        var token = Ports.Tokens.Read();
         // The advice depends on whether the packages may be the cause.
-        var use = run is { Update: not null, Verdict: not Verdict.RebootFailed } ? TokenUse.Update : UseOfToken(run);
+        var use = run is { Update: not null, Verdict: not Verdict.RebootFailed } ? TokenUse.Update : run.UseOfToken();
         var build = run.Patch?.BuildId ?? token?.Build ?? "";
         var parked = Token.Parked(run.Node, run.Id, run.Boot, Now.Wall, reason, use, build);
         var isWritten = token is { State: TokenState.Parked } && (token.Run, token.Reason) == (run.Id, parked.Reason);
         var isOurs = token is null or { State: TokenState.Free } || token.IsHeldOn(run.Node)
             || Blame.HasFailedInTrial(token, run.Node);
         // The administrator will probably reboot this node next.
-        if (isOurs && !isWritten && ports.Tokens.Swap(token, parked))
-            ports.Cluster.BumpCibVersion();
+        if (isOurs && !isWritten && Ports.Tokens.Swap(token, parked))
+            Ports.Cluster.BumpCibVersion();
         return parked;
     }
 }

@@ -1,53 +1,56 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
 /// The phases that change the kernel: install, load, verify and soak. If one fails: reverse and rollback.
 /// </summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
-    private static readonly TimeSpan s_installTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_reverseTimeout = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan s_rebootTimeout = TimeSpan.FromMinutes(10);
 
     // The kernel itself only retries the remaining tasks once a second.
     private static readonly TimeSpan s_transitionPoll = TimeSpan.FromSeconds(1);
 
-    private StepResult Install(Run run, ClusterView _)
+    private Outcome Install(Run run) => TryUnlessEnded(run, InstallPackage);
+
+    private Outcome InstallPackage(Run run, ClusterView _)
     {
         var (package, path) = (run.Patch!.Package!, run.Patch.Path);
         bool MustEnd() =>
             (Stops.FindInAnyPhase(run) ?? Stops.FindBeforeChange(run, Stops.ReadWhileWaiting(run))) is not null;
         // Install the package even if the file exists: a package manager that was killed leaves files behind.
-        if (ports.Packages.Install(package, MustEnd) is { } failure)
+        if (Ports.Packages.Install(package, MustEnd) is { } failure)
         {
             return IsOverdue(run)
                 ? Fail(run, Verdict.InstallFailed, $"{package} could not be installed: {failure}")
-                : StepResult.Wait(run, s_idlePoll, $"{package} is not installed yet: {failure}");
+                : Wait(run, IdlePoll, $"{package} is not installed yet: {failure}");
         }
 
-        return ports.Copies.Keep(run.Patch)
+        return Ports.Copies.Keep(run.Patch)
             ? ContinueToLoad(run)
             : Fail(run, Verdict.InstallFailed, $"{package} was installed, but {path} is missing or was changed");
     }
 
     // Note how healthy the node is, and journal it before the load.
-    private StepResult ContinueToLoad(Run run)
+    private Outcome ContinueToLoad(Run run)
     {
         // The gate has just asked your health_check.
         if (run.Phase != Phase.Gate && Watch.RunProgram(run) is { } problem)
             return Fail(run, Verdict.LoadRefused, $"not loaded: {problem.Why}");
         // The load may crash the node.
-        ports.Cluster.BumpCibVersion();
-        var patches = FindPatchesInForce(ports.Kernel.Read());
+        Ports.Cluster.BumpCibVersion();
+        var patches = Ports.Kernel.Read().ListInForce();
         // After a reboot, the node's health is compared with the moment when it was back.
-        var health = run.Work.LeavesCluster ? run.HealthBaseline : ports.Health.ReadBaseline();
+        var health = run.Work.LeavesCluster ? run.HealthBaseline : Ports.Health.ReadBaseline();
         return GoToNext(run with { HealthBaseline = health, PatchBaseline = patches });
     }
 
-    private StepResult Load(Run run)
+    private Outcome Load(Run run)
     {
         var module = run.Patch!;
-        var kernel = ports.Kernel.Read();
+        var kernel = Ports.Kernel.Read();
         if (kernel.Patch(module.Name) is { } patch && module.IsBuild(patch.BuildId))
         {
             // This run is responsible for the patch from now on, also if another program loaded it.
@@ -60,23 +63,23 @@ public sealed partial class NodeRun
             return Fail(run, stop);
         if (PatchStates.Check(new PatchChoice.Found(module), kernel) == PatchState.NewerInForce)
             return Fail(run, Verdict.Refused, $"a newer patch than {module.Name} was loaded meanwhile");
-        var view = ports.Cluster.Read();
+        var view = Ports.Cluster.Read();
         if (Stops.FindBeforeChange(run, view) is { } end)
             return Fail(run, end);
-        if (CheckBeforeChange(run, kernel, view) is { } issue)
+        if ((DrainWatch.CheckBeforeChange(run, kernel, view) ?? CheckFile(run)) is { } issue)
         {
             return Elapsed(run) > TimeLeftToDrain(run) || !CanPass(issue)
                 ? Refuse(run, issue)
-                : StepResult.Wait(run, s_poll, issue.Why);
+                : Wait(run, Poll, issue.Why);
         }
 
         Probation.Start(run);
         var copy = FindFile(run);
-        var answer = ports.Kernel.Load(copy, run.Policy.Loader);
+        var answer = Ports.Kernel.Load(copy, run.Policy.Loader);
         run = answer.Blocked is { } blocked ? run.WithEvidence(blocked.Evidence) : run;
         // Believe the kernel, not the loader. But kpatch may have begun to remove a patch that stalled.
-        if (ports.Kernel.Read().Patch(module.Name) is { } loaded && (loaded.Enabled || !answer.Stalled))
-            return StepResult.Wait(run, TimeSpan.Zero, $"{module.Name} is loaded");
+        if (Ports.Kernel.Read().Patch(module.Name) is { } loaded && (loaded.Enabled || !answer.Stalled))
+            return Wait(run, TimeSpan.Zero, $"{module.Name} is loaded");
         // You know the original. And the path of the copy is so long that the token would cut off the error.
         var reason = answer.Words.Length > 0
             ? answer.Words.Replace(copy.Path, module.Path, StringComparison.Ordinal)
@@ -84,35 +87,18 @@ public sealed partial class NodeRun
         return Fail(run, answer.Stalled ? Verdict.Stalled : Verdict.LoadRefused, reason);
     }
 
-    // The last look before the load or the reboot (law 3): the cluster is complete and idle, the node is drained, the
-    // file is the same.
-    private Issue? CheckBeforeChange(Run run, KernelView kernel, ClusterView view)
-    {
-        if (CheckDrained(run, view) is [var issue, ..])
-            return issue;
-        var preflight = PreflightOf(run, kernel) with
-        {
-            Cluster = view,
-            // When the patch is loaded, the reboot is over.
-            Work = run.Phase == Phase.Load ? Work.Of(run.Patch) : run.Work,
-        };
-        if (preflight.Ask(Stage.Load).Refusal is { } refusal)
-            return refusal;
-        return run.Patch is null || IsFileUnchanged(run) ? null : Catalogue.PatchChanged.With(run.Patch.Path);
-    }
-
     // A drained node only waits for what can pass. What is wrong with the patch or the kernel stays until you fix it.
     private static bool CanPass(Issue issue) =>
         issue.Id == Catalogue.KernelTransition.Id || issue.Id.Split('.')[0] is not ("patch" or "kernel");
 
-    private StepResult WaitForTransition(Run run, LivePatch patch)
+    private Outcome WaitForTransition(Run run, LivePatch patch)
     {
         if (!patch.Enabled)
             return Fail(run, Verdict.Stalled, "the patch transition was reversed from outside the run");
-        if (ports.Host.IsAbortRequested())
+        if (Ports.Host.IsAbortRequested())
             return Fail(run, Verdict.Aborted, $"{Stops.DescribeAbort()} during the patch transition");
         run = run.Waiting(Now);
-        var transition = ports.Kernel.ReadTransition();
+        var transition = Ports.Kernel.ReadTransition();
         if (run.TimeWaited(Now) > run.Policy.TransitionTimeout)
         {
             var timeout = Seconds(run.Policy.TransitionTimeout);
@@ -120,26 +106,22 @@ public sealed partial class NodeRun
             return Fail(run.WithEvidence(transition.Evidence), Verdict.Stalled, reason);
         }
 
-        return StepResult.Wait(run, s_transitionPoll, transition.Summary);
+        return Wait(run, s_transitionPoll, transition.Summary);
     }
 
-    // The loader was started, so this is a failed load, whatever the reason was.
-    private StepResult ReverseFailedLoad(Run run) =>
-        GoTo(run.Verdict.Halts() ? run : run with { Verdict = Verdict.LoadRefused }, Phase.Reverse);
-
-    private StepResult Reverse(Run run)
+    private Outcome Reverse(Run run)
     {
         var name = run.Patch!.Name;
-        var kernel = ports.Kernel.Read();
+        var kernel = Ports.Kernel.Read();
         var patch = kernel.Patch(name);
         if (IsAnotherBuild(patch, run) || (patch is null && !kernel.Modules.Contains(name)))
-            return ReturnIfHealthy(run);
+            return Watch.ReturnIfHealthy(run);
         // The transition ended after all. Writing 0 to "enabled" now would remove a complete patch.
         if (patch is { InForce: true })
         {
             const string Stays = "the patch was already in force and stays";
             return run.Verdict == Verdict.Aborted
-                ? ReturnIfHealthy(run with { Reason = $"{Stops.DescribeAbort()}; {Stays}" })
+                ? Watch.ReturnIfHealthy(run with { Reason = $"{Stops.DescribeAbort()}; {Stays}" })
                 : GoTo(run with { Verdict = Verdict.Undecided, Reason = "" }, Phase.Verify);
         }
 
@@ -151,15 +133,15 @@ public sealed partial class NodeRun
         }
 
         if (patch is null)
-            ports.Kernel.Remove(name);
+            Ports.Kernel.Remove(name);
         else if (patch.Enabled)
-            ports.Kernel.Disable(name);
-        return StepResult.Wait(run, s_poll, $"reversing {name}");
+            Ports.Kernel.Disable(name);
+        return Wait(run, Poll, $"reversing {name}");
     }
 
-    private StepResult Verify(Run run)
+    private Outcome Verify(Run run)
     {
-        var kernel = ports.Kernel.Read();
+        var kernel = Ports.Kernel.Read();
         if (!kernel.HasInForce(run.Patch!))
             return FailWithoutPatch(run, kernel);
         var withoutEffect = kernel.Patch(run.Patch!.Name)!.WithoutEffect(kernel.Modules);
@@ -169,10 +151,12 @@ public sealed partial class NodeRun
         return Fail(run, Verdict.Unhealthy, reason);
     }
 
-    // In a rehearsal: is the node healthy, and was no patch loaded meanwhile?
-    private StepResult VerifyRehearsal(Run run, ClusterView _)
+    private Outcome VerifyRehearsal(Run run) => TryUnlessEnded(run, CheckRehearsed);
+
+    // Is the node healthy, and was no patch loaded meanwhile?
+    private Outcome CheckRehearsed(Run run, ClusterView _)
     {
-        var patches = ports.Kernel.Read().Patches.Select(patch => patch.Name);
+        var patches = Ports.Kernel.Read().Patches.Select(patch => patch.Name);
         var loaded = patches.Except(run.Rehearsal!.PatchBaseline).ToList();
         if (loaded.Count > 0)
         {
@@ -189,16 +173,16 @@ public sealed partial class NodeRun
         }
 
         if (health.Problems.Count == 0 && !IsOverdue(run))
-            return StepResult.Wait(run, s_idlePoll, health.Unknown!);
+            return Wait(run, IdlePoll, health.Unknown!);
         return FailUnhealthy(run, health, run.Drain == DrainMode.None ? "" : "when it was drained");
     }
 
     // Watch the patched node for a while before any resource returns to it.
-    private StepResult Soak(Run run)
+    private Outcome Soak(Run run)
     {
         if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
-        var kernel = ports.Kernel.Read();
+        var kernel = Ports.Kernel.Read();
         if (run.Patch is not null && !kernel.HasInForce(run.Patch))
             return FailWithoutPatch(run, kernel);
         var view = Stops.ReadWhileWaiting(run);
@@ -213,7 +197,7 @@ public sealed partial class NodeRun
         {
             var why = $"it returned to service early, because only {run.Node} can run {string.Join(", ", down)}";
             var rest = run.Policy.Soak > Elapsed(run) ? run.Policy.Soak - Elapsed(run) : TimeSpan.Zero;
-            return ReturnIfHealthy(done with { Reason = $"{done.Reason}; {why}", SoakLeft = rest });
+            return Watch.ReturnIfHealthy(done with { Reason = $"{done.Reason}; {why}", SoakLeft = rest });
         }
 
         var health = Watch.Check(run, view);
@@ -224,16 +208,16 @@ public sealed partial class NodeRun
         var left = run.Policy.Soak - Elapsed(run);
         if (health.IsGood && left <= TimeSpan.Zero)
             return FinishSoak(run);
-        var next = left > TimeSpan.Zero && left < s_idlePoll ? left : s_idlePoll;
-        return StepResult.Wait(run, next, $"watching the node for {Seconds(run.Policy.Soak)}; {done.Reason}");
+        var next = left > TimeSpan.Zero && left < IdlePoll ? left : IdlePoll;
+        return Wait(run, next, $"watching the node for {Seconds(run.Policy.Soak)}; {done.Reason}");
     }
 
     // With drain=none, the node has had its services. If a monitor is still to come, the pause waits for it.
-    private StepResult FinishSoak(Run run)
+    private Outcome FinishSoak(Run run)
     {
         if (run.Drain != DrainMode.None || run.Policy.Soak == TimeSpan.Zero)
             return GoToNext(Succeed(run));
-        var (dead, wait) = new ServiceCheck(ports, clock).Run(run.Policy);
+        var (dead, wait) = new ServiceCheck(Ports, Clock).Run(run.Policy);
         return dead is null
             ? GoToNext(Succeed(run) with { SoakLeft = wait })
             : Fail(run, Verdict.Unhealthy, $"unhealthy after the load: {dead} has died on {run.Node}");
@@ -253,17 +237,17 @@ public sealed partial class NodeRun
     }
 
     // The soak is over, but the token cannot be read. The node may still return if its kernel is healthy.
-    private StepResult EndSoak(Run run)
+    private Outcome EndSoak(Run run)
     {
-        var kernel = ports.Kernel.Read();
+        var kernel = Ports.Kernel.Read();
         if (run.Patch is not null && !kernel.HasInForce(run.Patch))
             return FailWithoutPatch(run, kernel);
         if (Watch.RunProgram(run) is { } problem)
             return Fail(run, Verdict.Unhealthy, $"unhealthy after the load: {problem.Why}");
-        return ReturnIfHealthy(Succeed(run));
+        return Watch.ReturnIfHealthy(Succeed(run));
     }
 
-    private StepResult FailWithoutPatch(Run run, KernelView kernel)
+    private static Outcome FailWithoutPatch(Run run, KernelView kernel)
     {
         var name = run.Patch!.Name;
         return kernel.Patch(name) is { } patch && !IsAnotherBuild(patch, run)
@@ -271,67 +255,18 @@ public sealed partial class NodeRun
             : Fail(run, Verdict.LoadRefused, $"{name} was loaded, but has been removed");
     }
 
-    // The kernel was changed, and stays as it is now. If it has reported an error since, the node does not return.
-    private StepResult ReturnIfHealthy(Run run)
-    {
-        var health = Watch.CheckKernel(run);
-        run = Watch.Note(run, health);
-        if (health.IsGood)
-            return ReturnToService(run);
-        return WaitForHealth(run, health) ?? FailUnhealthy(run, health, "after the load");
-    }
-
-    // A tool that fails once must not park the node, or halt the rollout, however long the phase has taken. Null if the
-    // node is unhealthy, or if its health was unknown for too long.
-    private StepResult? WaitForHealth(Run run, HealthResult health) =>
-        health.Problems.Count > 0 || Watch.IsUnknownForLong(run)
-            ? null
-            : StepResult.Wait(run, s_poll, health.Unknown!);
-
-    private StepResult LeaveUnsafeKernel(Run run)
-    {
-        // A reboot removes the patch. It only helps against the new kernel itself if the old one starts then.
-        var doesRebootHelp = run.Patch is not null || run.Work.Find<BootKernel>()?.DefaultKernel == DefaultKernel.Old;
-        var mayReboot = run.Policy.Rollback == Rollback.Reboot && doesRebootHelp;
-        return KeepOutOfService(run, mayReboot ? Phase.Rollback : Phase.Parked);
-    }
-
-    // Only a node that has joined the cluster can tell the others that it is parked.
-    private StepResult LeaveParked(Run run) => run.Update is { IsAway: true } update
-        ? GoTo(run.With(update with { MustPark = true }), Phase.Join)
-        : KeepOutOfService(run, Phase.Parked);
-
-    // An abort that you requested before this was known must not return the node to service.
-    private StepResult KeepOutOfService(Run run, Phase phase)
-    {
-        ports.Host.ClearAbort();
-        if (phase == Phase.Parked && run is { Drain: DrainMode.None, IsStandbyPending: false })
-            run = run with { Evacuation = Evacuation.Due };
-        return GoTo(run, phase);
-    }
-
-    private StepResult FailUnhealthy(Run run, HealthResult health, string when)
-    {
-        var problems = health.Problems.Count > 0 ? Health.Summarize(health.Problems) : health.Unknown!;
-        // A rehearsal has only one reason: what it found.
-        var before = run is { Rehearsal: null, Reason.Length: > 0 } ? $" ({run.Reason})" : "";
-        var evidence = health.Problems.SelectMany(problem => problem.Evidence);
-        return Fail(run.WithEvidence(evidence), Verdict.Unhealthy, $"unhealthy {when}: {problems}{before}");
-    }
-
     // False if the kernel does not show a build id, because then this is unknown.
     private static bool IsAnotherBuild(LivePatch? patch, Run run) =>
         patch is { BuildId: { } build } && !run.Patch!.IsBuild(build);
 
-    private bool IsFileUnchanged(Run run)
+    private Issue? CheckFile(Run run)
     {
-        var choice = ports.Kernel.Choose(Parameters.PatchOf(FindFile(run).Path), run.Patch!.Release);
-        return choice is PatchChoice.Found { Module: var file } && file.IsBuild(run.Patch.BuildId);
+        var choice = Ports.Kernel.Choose(Parameters.PatchOf(FindFile(run).Path), run.Patch!.Release);
+        return choice is PatchChoice.Found { Module: var file } && file.IsBuild(run.Patch.BuildId)
+            ? null
+            : Catalogue.PatchChanged.With(run.Patch.Path);
     }
 
     // The run works with its own copy. Only a run that an older version began has none.
-    private PatchModule FindFile(Run run) => ports.Copies.Find(run.Patch!.BuildId) ?? run.Patch;
-
-    private static IReadOnlyList<string> FindPatchesInForce(KernelView kernel) =>
-        [.. kernel.Patches.Where(patch => patch.InForce).Select(patch => patch.Name).Order(StringComparer.Ordinal)];
+    private PatchModule FindFile(Run run) => Ports.Copies.Find(run.Patch!.BuildId) ?? run.Patch;
 }

@@ -1,14 +1,20 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>The whole run: one row for each phase, in the order of <see cref="Phase"/>.</summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
+    private static readonly TimeSpan s_standbyTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_installTimeout = TimeSpan.FromMinutes(10);
+
     private static readonly PhaseRow[] s_phases =
     [
         new(Phase.Acquire, (on, run) => on.Acquire(run)),
         new(Phase.Gate, (on, run) => on.Gate(run))
         {
-            Limit = (_, _) => s_idleTimeout,
+            Limit = (_, _) => IdleTimeout,
         },
         new(Phase.BeforeDrain, (on, run) => on.CallBeforeDrain(run))
         {
@@ -18,11 +24,11 @@ public sealed partial class NodeRun
         },
         new(Phase.Standby, (on, run) => on.Standby(run))
         {
-            IsSkipped = run => run.FoundInStandby || run.Drain == DrainMode.None,
+            IsSkipped = run => !run.NeedsStandby(),
             Limit = (_, _) => s_standbyTimeout,
             IfOverdue = FailAs(Verdict.DrainFailed),
         },
-        new(Phase.Drain, (on, run) => on.TryUnlessEnded(run, on.Drain))
+        new(Phase.Drain, (on, run) => on.Drain(run))
         {
             IsSkipped = run => run.Drain == DrainMode.None,
             Limit = (_, run) => TimeLeftToDrain(run),
@@ -42,7 +48,8 @@ public sealed partial class NodeRun
         new(Phase.Leave, (on, run) => on.Leave(run))
         {
             IsSkipped = run => run.Update is null,
-            Limit = (_, run) => TimeLeftToDrain(run) + (run.Update!.IsAway ? s_rebootTimeout : s_minute),
+            Prepare = NoteHealth,
+            Limit = (_, run) => TimeLeftToDrain(run) + (run.Update!.IsAway ? RebootTimeout : Minute),
         },
         new(Phase.Update, (on, run) => on.InstallUpdate(run))
         {
@@ -52,12 +59,12 @@ public sealed partial class NodeRun
         {
             IsSkipped = OnlyAfterFailure,
         },
-        new(Phase.Reboot, (on, run) =>
-            run.Update is null ? on.TryUnlessEnded(run, on.Reboot) : on.RebootAfterUpdate(run))
+        new(Phase.Reboot, (on, run) => on.Reboot(run))
         {
             IsSkipped = run => !run.Work.Reboots,
-            Limit = (_, run) => TimeLeftToDrain(run) + (run.Work.IsRebootRequested ? s_rebootTimeout : s_minute),
-            IfOverdue = (on, run, overdue) => on.EndReboot(run, overdue.Reason),
+            Prepare = NoteHealth,
+            Limit = (_, run) => TimeLeftToDrain(run) + (run.Work.IsRebootRequested ? RebootTimeout : Minute),
+            IfOverdue = (_, run, overdue) => EndReboot(run, overdue.Reason),
         },
         new(Phase.Rejoin, (on, run) => on.Rejoin(run))
         {
@@ -65,7 +72,7 @@ public sealed partial class NodeRun
             Limit = (_, run) => run.Policy.ConfirmTimeout,
             IfOverdue = FailAs(Verdict.RebootFailed),
         },
-        new(Phase.Install, (on, run) => on.TryUnlessEnded(run, on.Install))
+        new(Phase.Install, (on, run) => on.Install(run))
         {
             IsSkipped = run => run.Patch?.Package is null,
             Limit = (_, _) => s_installTimeout,
@@ -74,6 +81,7 @@ public sealed partial class NodeRun
         new(Phase.Load, (on, run) => on.Load(run))
         {
             IsSkipped = run => run.Patch is null,
+            Prepare = (on, run) => on.ContinueToLoad(run),
             // The checks before the load have less time.
             Limit = (_, run) => TimeLeftToDrain(run) + run.Policy.TransitionTimeout,
             ChangesKernel = true,
@@ -84,9 +92,10 @@ public sealed partial class NodeRun
             ChangesKernel = true,
         },
         new(Phase.Verify, (on, run) =>
-            run.Rehearsal is null ? on.Verify(run) : on.TryUnlessEnded(run, on.VerifyRehearsal))
+            run.Rehearsal is null ? on.Verify(run) : on.VerifyRehearsal(run))
         {
             IsSkipped = run => run.Patch is null && run.Rehearsal is null,
+            Prepare = NoteHealth,
             // In a real run, this phase only reads the kernel.
             Limit = (_, run) => run.Rehearsal is null ? null : HealthWatch.LongestUnknown,
             ChangesKernel = true,
@@ -110,7 +119,7 @@ public sealed partial class NodeRun
         {
             IsSkipped = run => run is not { Hook.IsOver: false, DrainSince: not null },
             Limit = (_, run) => run.Policy.DrainTimeout,
-            IfOverdue = (on, run, overdue) => on.EndCall(run, new HookAnswer(overdue.Error)),
+            IfOverdue = (_, run, overdue) => EndCall(run, new HookAnswer(overdue.Error)),
         },
         new(Phase.Unstandby, (on, run) => on.Unstandby(run))
         {
@@ -120,7 +129,7 @@ public sealed partial class NodeRun
         {
             IsSkipped = run => run.IsReleaseRetry,
             Limit = (_, run) => run.ConfirmLimit,
-            IfOverdue = (on, run, overdue) => on.GiveUpWaiting(run, overdue.Error),
+            IfOverdue = (_, run, overdue) => GiveUpWaiting(run, overdue.Error),
         },
         new(Phase.AfterReturn, (on, run) => on.CallAfterReturn(run))
         {
@@ -128,14 +137,14 @@ public sealed partial class NodeRun
         },
         new(Phase.Pause, (on, run) => on.Pause(run))
         {
-            IsSkipped = run => !IsSuccess(run) || (run.Policy.Pause == TimeSpan.Zero && run.SoakLeft == TimeSpan.Zero),
+            IsSkipped = run => !run.IsSuccess() || (run.Policy.Pause == TimeSpan.Zero && run.SoakLeft == TimeSpan.Zero),
             Limit = (on, run) => on.FindPauseLimit(run),
             IfOverdue = (on, run, _) => on.EndPause(run),
         },
         new(Phase.Persist, (on, run) => on.PersistPatch(run))
         {
-            IsSkipped = run => !IsSuccess(run) || run.Patch is null || run.Policy.Persist == Persist.No,
-            Limit = (_, _) => s_persistTimeout,
+            IsSkipped = run => !run.IsSuccess() || run.Patch is null || run.Policy.Persist == Persist.No,
+            Limit = (_, _) => PersistTimeout,
             IfOverdue = FailAs(Verdict.NotPersisted),
         },
         new(Phase.Release, (on, run) => on.Release(run)),
@@ -146,32 +155,41 @@ public sealed partial class NodeRun
         },
     ];
 
-    /// <summary>The phases of the table, in its order.</summary>
-    public static IEnumerable<Phase> Phases => s_phases.Select(row => row.Phase);
+    internal static IEnumerable<Phase> Phases => s_phases.Select(row => row.Phase);
+
+    private static TimeSpan? FindLimit(RunContext on, Run run) =>
+        RowOf(run.Phase).Limit(new NodeRun(on.Ports, on.Clock), run);
 
     internal static PhaseRow RowOf(Phase phase) => s_phases[(int)phase];
+
+    // A run compares the node's health with the moment before it changes the node. A rehearsal does the same.
+    private static Outcome NoteHealth(NodeRun on, Run run) =>
+        GoToNext(run with { HealthBaseline = on.Context.Ports.Health.ReadBaseline() });
 
     private static Phase FindNextPhase(Run run, Phase phase) =>
         s_phases.Skip((int)phase + 1).First(row => !row.IsSkipped(run)).Phase;
 
-    // No phase leads there by ending. Only Fail does.
+    // No phase leads there by ending. Only a failure does.
     private static bool OnlyAfterFailure(Run _) => true;
 
-    private static Func<NodeRun, Run, Overdue, StepResult> FailAs(Verdict verdict) =>
-        (on, run, overdue) => on.Fail(run, verdict, overdue.Reason);
+    private static Func<NodeRun, Run, Overdue, Outcome> FailAs(Verdict verdict) =>
+        (_, run, overdue) => Fail(run, verdict, overdue.Reason);
 
     /// <param name="Phase">Its name.</param>
     /// <param name="Step">Tries the phase once.</param>
-    internal sealed record PhaseRow(Phase Phase, Func<NodeRun, Run, StepResult> Step)
+    internal sealed record PhaseRow(Phase Phase, Func<NodeRun, Run, Outcome> Step)
     {
         /// <summary>It has nothing to do in this run.</summary>
         public Func<Run, bool> IsSkipped { get; init; } = _ => false;
+
+        /// <summary>Notes what the phase needs in the journal, if it is the first one that changes the node.</summary>
+        public Func<NodeRun, Run, Outcome> Prepare { get; init; } = (_, run) => GoToNext(run);
 
         /// <summary>How long it may take. Null if it can only try again.</summary>
         public Func<NodeRun, Run, TimeSpan?> Limit { get; init; } = (_, _) => null;
 
         /// <summary>What follows if a tool still fails after that: see <see cref="EndIfOverdue"/>.</summary>
-        public Func<NodeRun, Run, Overdue, StepResult> IfOverdue { get; init; } = FailAs(Verdict.Refused);
+        public Func<NodeRun, Run, Overdue, Outcome> IfOverdue { get; init; } = FailAs(Verdict.Refused);
 
         /// <summary>A reboot may be the only way out, so it does not end the probation.</summary>
         public bool ChangesKernel { get; init; }

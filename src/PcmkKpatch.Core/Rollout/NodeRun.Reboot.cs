@@ -1,40 +1,46 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>The phases that start a drained node with a newer kernel: reboot and rejoin.</summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
+    private Outcome Reboot(Run run) =>
+        run.Update is null ? TryUnlessEnded(run, RebootFromCluster) : RebootAfterUpdate(run);
+
     // Everything is checked again before each request, because the worker may have been killed after the last one.
-    private StepResult Reboot(Run run, ClusterView view)
+    private Outcome RebootFromCluster(Run run, ClusterView view)
     {
-        var kernel = ports.Kernel.Read();
-        if (CheckBeforeChange(run, kernel, view) is { } issue)
+        var kernel = Ports.Kernel.Read();
+        if (DrainWatch.CheckBeforeChange(run, kernel, view) is { } issue)
         {
             return IsOverdue(run)
                 ? EndReboot(run with { RefusedBy = issue.Id }, issue.ToString())
-                : StepResult.Wait(run, s_poll, issue.Why);
+                : Wait(run, Poll, issue.Why);
         }
 
         var planned = run.Work.Find<BootKernel>()!;
         if (!planned.IsRequested)
             return PrepareReboot(run, planned, kernel);
         if (IsOverdue(run))
-            return EndReboot(run, $"{run.Node} did not reboot within {Seconds(s_rebootTimeout)}");
+            return EndReboot(run, $"{run.Node} did not reboot within {Seconds(RebootTimeout)}");
         if (!SetRebootToken(run, isRebooting: true))
-            return StepResult.Wait(run, s_readBack, "publishing that this node is about to reboot");
-        ports.Cluster.BumpCibVersion();
+            return Wait(run, ReadBack, "publishing that this node is about to reboot");
+        Ports.Cluster.BumpCibVersion();
         return RequestReboot(run);
     }
 
-    private StepResult RequestReboot(Run run)
+    private Outcome RequestReboot(Run run)
     {
         var planned = run.Work.Find<BootKernel>()!;
         // If the boot loader cannot try a kernel once, the new one is the default already. Ask twice, because the first
         // call may fail after it has made the change.
         if (planned.DefaultKernel == DefaultKernel.Old && !TryOnce(planned) && !TryOnce(planned))
-            return StepResult.AtOnce(run.With(planned with { DefaultKernel = DefaultKernel.New }));
+            return AtOnce(run.With(planned with { DefaultKernel = DefaultKernel.New }));
         // The reboot is orderly: the cluster software stops first, so nobody fences the node.
-        ports.Host.Reboot();
-        return StepResult.Wait(run, s_minute, $"rebooting {run.Node} into {planned.To}");
+        Ports.Host.Reboot();
+        return Wait(run, Minute, $"rebooting {run.Node} into {planned.To}");
     }
 
     // The token tells the other nodes that this one reboots, and has not crashed. If the node was parked because it did
@@ -42,7 +48,7 @@ public sealed partial class NodeRun
     // change the token: read it again.
     private bool SetRebootToken(Run run, bool isRebooting)
     {
-        var token = ports.Tokens.Read();
+        var token = Ports.Tokens.Read();
         if (token?.IsHeldBy(run.Node, run.Id) != true
             || (token.State == TokenState.Held && token.IsReboot == isRebooting))
             return true;
@@ -51,21 +57,21 @@ public sealed partial class NodeRun
         // Nothing is loaded before the reboot.
         var build = isRebooting ? "" : run.Work.Patch?.BuildId ?? "";
         var absence = isRebooting ? FindLongestAbsence(run, use) : null;
-        _ = ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, use, build, absence));
+        _ = Ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, use, build, absence));
         return false;
     }
 
     private TimeSpan? FindLongestAbsence(Run run, TokenUse use) =>
-        Absence.FindLongest(ports.Trials.ReadHistories(), run.Node, use == TokenUse.Update ? run.Work : null)
-        ?? (ports.Host.ReadClusterStart([], mayBeOld: true).Delay is { Ticks: > 0 } delay
+        Absence.FindLongest(Ports.Trials.ReadHistories(), run.Node, use == TokenUse.Update ? run.Work : null)
+        ?? (Ports.Host.ReadClusterStart([], mayBeOld: true).Delay is { Ticks: > 0 } delay
             ? Policy.UsualAbsence + delay
             : null);
 
-    private StepResult PrepareReboot(Run run, BootKernel planned, KernelView kernel)
+    private Outcome PrepareReboot(Run run, BootKernel planned, KernelView kernel)
     {
         if (FindWhyNoRebootIsDue(run, kernel) is { } why)
             return Fail(run, Verdict.Refused, why);
-        return StepResult.AtOnce(run.With(WithRebootRequested(planned)));
+        return AtOnce(run.With(WithRebootRequested(planned)));
     }
 
     // Journal this before the boot loader is changed, and before the request, which soon stops the worker.
@@ -76,45 +82,45 @@ public sealed partial class NodeRun
     };
 
     private bool TryOnce(BootKernel planned) =>
-        ports.BootLoader.TryOnce(planned.To, afterwards: planned.From) is null;
+        Ports.BootLoader.TryOnce(planned.To, afterwards: planned.From) is null;
 
     // After the request, the node may still go down at any time. So it does not return to service by itself.
-    private StepResult EndReboot(Run run, string reason) => run.Work.IsRebootRequested
+    private static Outcome EndReboot(Run run, string reason) => run.Work.IsRebootRequested
         ? LeaveParked(run with { Verdict = Verdict.RebootFailed, Reason = reason })
         : Fail(run, Verdict.Refused, reason);
 
     // The node is back, still in standby. It takes no resources before it was checked.
-    private StepResult Rejoin(Run run)
+    private Outcome Rejoin(Run run)
     {
         // The node may have lost its power before the cluster was allowed to start.
         if (run.Update is { IsAway: true })
             return StartCluster(run);
-        var kernel = ports.Kernel.Read();
+        var kernel = Ports.Kernel.Read();
         var release = run.Work.Kernel;
         if (kernel.Release != release)
             return Fail(run, Verdict.RebootFailed, DescribeOtherKernel(run, kernel));
         if (run.Update is { IsRebooted: false } update)
-            return StepResult.AtOnce(run.With(update with { IsRebooted = true }));
-        var view = ports.Cluster.Read();
+            return AtOnce(run.With(update with { IsRebooted = true }));
+        var view = Ports.Cluster.Read();
         // A node without network is online in a cluster of its own.
         if (!view.QuorumByMembership || view.Local is not { Online: true, Pending: false })
         {
             return IsOverdue(run)
                 ? Fail(run, Verdict.RebootFailed, $"{run.Node} runs {release}, but has not joined the cluster")
-                : StepResult.Wait(run, s_poll, $"waiting until {run.Node} has joined the cluster");
+                : Wait(run, Poll, $"waiting until {run.Node} has joined the cluster");
         }
 
         if ((Stops.FindInAnyPhase(run) ?? Stops.FindEndOfStandby(run, view)) is { } end)
             return Fail(run, end);
         if (!SetRebootToken(run, isRebooting: false))
-            return StepResult.Wait(run, s_readBack, $"{run.Node} is back with {release}");
+            return Wait(run, ReadBack, $"{run.Node} is back with {release}");
         // Services may need a while after the boot.
         if (Watch.RunProgram(run) is { } problem
             && Stops.FindNeeded(run, view) is not { Count: > 0 })
         {
             return IsOverdue(run)
                 ? Fail(run, Verdict.Unhealthy, $"unhealthy after the reboot: {problem.Why}")
-                : StepResult.Wait(run, s_idlePoll, $"{run.Node} runs {release}, but {problem.Why}");
+                : Wait(run, IdlePoll, $"{run.Node} runs {release}, but {problem.Why}");
         }
 
         return ContinueWithNewKernel(run, kernel, view);
@@ -128,21 +134,21 @@ public sealed partial class NodeRun
         return $"{run.Node} started {kernel.Release} instead of {run.Work.Kernel}{remedy}";
     }
 
-    private StepResult ContinueWithNewKernel(Run run, KernelView kernel, ClusterView view)
+    private Outcome ContinueWithNewKernel(Run run, KernelView kernel, ClusterView view)
     {
         var obstacle = FindWhyNoPatchIsLoaded(run, kernel, view);
         var patch = obstacle is null ? run.Work.Patch : null;
         // The load may crash the node. When a kernel has started for the first time, kdump builds an initramfs for it.
-        if (patch is not null && !IsOverdue(run) && ports.Host.IsKdumpStarting())
-            return StepResult.Wait(run, s_idlePoll, $"{run.Node} runs {kernel.Release}, but kdump is not ready yet");
-        ports.Cluster.BumpCibVersion();
+        if (patch is not null && !IsOverdue(run) && Ports.Host.IsKdumpStarting())
+            return Wait(run, IdlePoll, $"{run.Node} runs {kernel.Release}, but kdump is not ready yet");
+        Ports.Cluster.BumpCibVersion();
         // What has gone wrong since the boot counts, unless it was the same before the reboot.
         var before = run.HealthBaseline;
         var next = GoToNext(run with
         {
             Patch = patch,
-            PatchBaseline = FindPatchesInForce(kernel),
-            HealthBaseline = ports.Health.ReadBaseline() with
+            PatchBaseline = kernel.ListInForce(),
+            HealthBaseline = Ports.Health.ReadBaseline() with
             {
                 FailedUnits = before?.FailedUnits ?? [],
                 Taint = before?.Taint ?? kernel.Taint,
@@ -172,7 +178,7 @@ public sealed partial class NodeRun
     /// The new kernel becomes the default if the node was healthy with it. If it failed, the old one does.
     /// </summary>
     /// <returns>Null if there is nothing to change.</returns>
-    public StepResult? ChooseDefaultKernel(Run run)
+    private Outcome? ChooseDefaultKernel(Run run)
     {
         if (run.Work.Find<BootKernel>() is not { IsRequested: true } planned)
             return null;
@@ -181,36 +187,36 @@ public sealed partial class NodeRun
             is Verdict.RebootFailed or Verdict.Unhealthy or Verdict.NodeDown or Verdict.ReversalStalled;
         if (hasFailed)
         {
-            return !isOldDefault && ports.Kernel.Read().Release == planned.From
+            return !isOldDefault && Ports.Kernel.Read().Release == planned.From
                 ? SetDefaultKernel(run, planned, DefaultKernel.Old)
                 : null;
         }
 
         if (!isOldDefault)
             return null;
-        if (run.HasReachedKernel || ports.Kernel.Read().Release != planned.To)
+        if (run.HasReachedKernel || Ports.Kernel.Read().Release != planned.To)
             return SetDefaultKernel(run, planned, DefaultKernel.New);
         // The new kernel was not checked, so it does not become the default.
-        return StepResult.AtOnce(run.With(planned with { DefaultKernel = DefaultKernel.StaysOld }) with
+        return AtOnce(run.With(planned with { DefaultKernel = DefaultKernel.StaysOld }) with
         {
             Reason = $"{run.Reason}. {run.Node} runs {planned.To}, but will start {planned.From} at its next boot",
         });
     }
 
-    private StepResult SetDefaultKernel(Run run, BootKernel planned, DefaultKernel choice)
+    private Outcome SetDefaultKernel(Run run, BootKernel planned, DefaultKernel choice)
     {
         var done = run.With(planned with { DefaultKernel = choice });
         // Meanwhile an even newer kernel may have been installed, or you chose another one.
-        if (ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _)
+        if (Ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _)
             && next != planned.From && next != planned.To)
-            return StepResult.AtOnce(done);
+            return AtOnce(done);
         var (wanted, other) = choice == DefaultKernel.Old ? (planned.From, planned.To) : (planned.To, planned.From);
-        var failure = ports.BootLoader.SetDefault(wanted);
+        var failure = Ports.BootLoader.SetDefault(wanted);
         if (failure is null)
-            return StepResult.AtOnce(done);
-        return Elapsed(run) <= s_persistTimeout
-            ? StepResult.Wait(run, s_idlePoll, $"{wanted} is not the default kernel yet: {failure}")
-            : StepResult.AtOnce(done with
+            return AtOnce(done);
+        return Elapsed(run) <= PersistTimeout
+            ? Wait(run, IdlePoll, $"{wanted} is not the default kernel yet: {failure}")
+            : AtOnce(done with
             {
                 Reason = $"{run.Reason}; but {run.Node} will start {other} at its next boot: {failure}",
             });

@@ -1,16 +1,19 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>How a run continues after a boot, without its journal, or with a token that it had released.</summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
     // The node has booted since the last step. A patch that was only loaded is gone.
-    private StepResult ContinueAfterReboot(Run before)
+    private Outcome ContinueAfterReboot(Run before)
     {
         var cause = FindBootCause(before);
         // Health values of another boot cannot be compared with those of this one.
         var run = before with
         {
-            Boot = ports.Host.BootId,
+            Boot = Ports.Host.BootId,
             IsShutDown = false,
             HealthBaseline = null,
             // The boot has removed the lockspace that the warning was about.
@@ -29,19 +32,19 @@ public sealed partial class NodeRun
             BootCause.DuringUpdate => GoTo(run with { HealthBaseline = before.HealthBaseline }, run.Phase),
             // The patch is loaded at boot, so nothing has changed.
             BootCause.Orderly when quarantined is null && IsPatchedAtBoot(run) =>
-                GoTo(run with { HealthBaseline = ports.Health.ReadBaseline() }, run.Phase),
+                GoTo(run with { HealthBaseline = Ports.Health.ReadBaseline() }, run.Phase),
             BootCause.Orderly or BootCause.Crash => EndInterruptedRun(run, cause, quarantined),
         };
     }
 
     // Some clusters start minutes after the boot, so that a fence ends first. No time limit runs until then.
-    private StepResult? WaitForTimer(Run run)
+    private Outcome? WaitForTimer(Run run)
     {
-        if (run.Phase is Phase.Acquire or Phase.Update or Phase.Repair || !ports.Host.IsClusterDelayed())
+        if (run.Phase is Phase.Acquire or Phase.Update or Phase.Repair || !Ports.Host.IsClusterDelayed())
             return null;
         var drainSince = run.Phase == Phase.Rejoin ? Now.Uptime : run.DrainSince;
         run = run with { PhaseSince = Now.Uptime, DrainSince = drainSince };
-        return StepResult.Wait(run, s_idlePoll, $"waiting until a timer starts the cluster on {run.Node}");
+        return Wait(run, IdlePoll, $"waiting until a timer starts the cluster on {run.Node}");
     }
 
     private static BootCause FindBootCause(Run run) => run switch
@@ -58,26 +61,26 @@ public sealed partial class NodeRun
     };
 
     private bool IsPatchedAtBoot(Run run) =>
-        run is { Verdict: Verdict.Patched, Patch: { } patch } && ports.Kernel.Read().HasInForce(patch);
+        run is { Verdict: Verdict.Patched, Patch: { } patch } && Ports.Kernel.Read().HasInForce(patch);
 
     // The drain's time limit is counted from the boot.
-    private StepResult ContinueAfterPlannedReboot(Run run, HealthBaseline? healthBefore)
+    private Outcome ContinueAfterPlannedReboot(Run run, HealthBaseline? healthBefore)
     {
         run = run with { DrainSince = Now.Uptime, HealthBaseline = healthBefore };
         return GoTo(run with { Verdict = Verdict.Undecided, Reason = "" }, Phase.Rejoin);
     }
 
     // The reboot was ours, so the verdict that asked for it stays.
-    private StepResult ReturnAfterRollback(Run run)
+    private Outcome ReturnAfterRollback(Run run)
     {
         // The new kernel itself may be the cause, and it has started again.
-        if (run is { Verdict: Verdict.Unhealthy, Work.Kernel: { } release } && ports.Kernel.Read().Release == release)
+        if (run is { Verdict: Verdict.Unhealthy, Work.Kernel: { } release } && Ports.Kernel.Read().Release == release)
             return LeaveParked(run with { Reason = $"{run.Reason}; rebooted, but it started {release} again" });
         return ReturnToService(run with { Reason = $"{run.Reason}; rebooted without the patch" });
     }
 
     // The node crashed, or you rebooted it. It returns to service if its kernel is good, and the run ends.
-    private StepResult EndInterruptedRun(Run run, BootCause cause, PatchProbation? quarantined)
+    private Outcome EndInterruptedRun(Run run, BootCause cause, PatchProbation? quarantined)
     {
         var reason = DescribeInterruption(run, cause, quarantined);
         if (run is { Phase: Phase.Gate } or { Phase: Phase.Trial, Trial.IsDrained: false })
@@ -96,10 +99,10 @@ public sealed partial class NodeRun
         var verdict = isHarmless ? Verdict.Refused : Verdict.NodeDown;
         // When you requested the abort, the node had not crashed. So the abort does not skip your health_check now.
         if (verdict == Verdict.NodeDown)
-            ports.Host.ClearAbort();
+            Ports.Host.ClearAbort();
         // If no patch can be the cause, it may be the new kernel, which has started again.
         var isParked = cause == BootCause.Crash && quarantined is null && run.Phase.IsOutOfService()
-            && run.Work.IsRebootRequested && ports.Kernel.Read().Release == run.Work.Kernel;
+            && run.Work.IsRebootRequested && Ports.Kernel.Read().Release == run.Work.Kernel;
         run = run with { Verdict = verdict, Reason = reason };
         return isParked ? LeaveParked(run) : ReturnToService(run);
     }
@@ -114,7 +117,7 @@ public sealed partial class NodeRun
         if (run.Reason.Length > 0 && !run.Verdict.IsSuccess())
             reason += $" ({run.Reason})";
         return run.Work.IsRebootRequested
-            ? $"{reason}. {run.Node} runs {ports.Kernel.Read().Release} again"
+            ? $"{reason}. {run.Node} runs {Ports.Kernel.Read().Release} again"
             : reason;
     }
 
@@ -123,18 +126,18 @@ public sealed partial class NodeRun
     /// that was pushed from a file. The same may have brought our standby back. The run ends once more with its old
     /// verdict.
     /// </summary>
-    public Run ReleaseAgain(Run ended)
+    private Run RepeatRelease(Run ended)
     {
         var run = ended.WithoutBaseline() with
         {
-            Boot = ports.Host.BootId,
+            Boot = Ports.Host.BootId,
             Ended = null,
             IsReleaseRetry = true,
-            Phase = ports.Cluster.ReadStandby().IsOurs ? Phase.Unstandby : Phase.Release,
+            Phase = Ports.Cluster.ReadStandby().IsOurs ? Phase.Unstandby : Phase.Release,
             PhaseSince = Now.Uptime,
             IsStandbyPending = false,
         };
-        if (ended.Verdict != Verdict.Patched || ports.Kernel.Read().HasInForce(ended.Patch!))
+        if (ended.Verdict != Verdict.Patched || Ports.Kernel.Read().HasInForce(ended.Patch!))
             return run;
         var reason = $"the token named a run again that had ended with: {ended.Reason}";
         return run with { Verdict = Verdict.Refused, Reason = reason };
@@ -147,7 +150,7 @@ public sealed partial class NodeRun
     /// <param name="run">A run that has not begun.</param>
     /// <param name="token">The token of the lost run. Null if it does not name this node.</param>
     /// <param name="found">What was found.</param>
-    public StepResult Recover(Run run, Token? token, string found)
+    private Outcome EndLostRun(Run run, Token? token, string found)
     {
         var lost = run with
         {
@@ -160,14 +163,14 @@ public sealed partial class NodeRun
         var hasBegunLoad = Probation.RecoverWithoutJournal(
             () => token is { Build.Length: > 0 } && token.Boot != run.Boot && !IsOutdated(token) ? token : null);
         // If the lost run had changed the kernel, you must decide.
-        var isKernelUnsafe = hasBegunLoad || ports.Kernel.Read().Patches.Any(patch => patch.InTransition);
+        var isKernelUnsafe = hasBegunLoad || Ports.Kernel.Read().Patches.Any(patch => patch.InTransition);
         return isKernelUnsafe ? LeaveParked(lost) : GoTo(lost, Phase.Unstandby);
     }
 
     // This node has ended a later run, so an old CIB was restored. But if the disk was restored, the last run that it
     // knows is older than the token.
     private bool IsOutdated(Token token) =>
-        ports.Journal.ReadLast() is { } last && token.IsOlderThan(TimeSpan.Zero, last.Started);
+        Ports.Journal.ReadLast() is { } last && token.IsOlderThan(TimeSpan.Zero, last.Started);
 
     // Why the node has booted during a run.
     private enum BootCause

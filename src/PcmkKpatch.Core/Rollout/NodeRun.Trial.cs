@@ -1,3 +1,6 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
@@ -5,25 +8,25 @@ namespace PcmkKpatch.Core.Rollout;
 /// unchanged, ready to take them back. If not, it waits before its drain, and then passes the gate again. <see
 /// cref="TrialWatch"/> is the other side.
 /// </summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
     // A changed node runs your health_check before it answers.
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromMinutes(2);
 
     // The gate is open. Null if the drain may begin.
-    private StepResult? WaitBeforeDrain(Run run, ClusterView view)
+    private Outcome? WaitBeforeDrain(Run run, ClusterView view)
     {
-        bool WillMove() => ServiceMap.Of(view).FindArrivals(ports.Forecast.Drain(run.Node)).Any();
+        bool WillMove() => ServiceMap.Of(view).FindArrivals(Ports.Forecast.Drain(run.Node)).Any();
         var planned = PlanTrial(run, view, WillMove);
         if (planned != run.Trial)
-            return StepResult.AtOnce(run with { Trial = planned });
+            return AtOnce(run with { Trial = planned });
         return planned is { Step: TrialStep.Watched, IsDrained: false }
             ? GoTo(run with { FailureBaseline = view.Failures }, Phase.Trial)
             : null;
     }
 
     // Only now it is certain where the services are. Null if the node may be changed.
-    private StepResult? WaitAfterDrain(Run run, ClusterView view) =>
+    private Outcome? WaitAfterDrain(Run run, ClusterView view) =>
         PlanTrial(run, view, willMove: () => false) is { Step: not TrialStep.Passed } trial
             ? GoTo(run with { Trial = trial with { IsDrained = true } }, Phase.Trial)
             : null;
@@ -33,7 +36,7 @@ public sealed partial class NodeRun
     {
         if (run.Rehearsal is not null || run.IsByHand || TrialSubject.Of(run.Work) is not { } wanted)
             return null;
-        var planner = new TrialPlanner(view, ports.Trials.ReadHistories());
+        var planner = new TrialPlanner(view, Ports.Trials.ReadHistories());
         var passed = run.Trial is { Step: TrialStep.Passed } ? run.Trial : null;
         if (planner.FindSubject(run.Node, wanted, run.Work.LeavesCluster) is not { } subject)
             return passed;
@@ -53,18 +56,18 @@ public sealed partial class NodeRun
     }
 
     // No service moves before the changed nodes are on probation, and watch themselves. The gate is asked again then.
-    private StepResult WaitAtGate(Run run, Trial trial)
+    private Outcome WaitAtGate(Run run, Trial trial)
     {
-        var view = ports.Cluster.Read(asksDc: false);
+        var view = Ports.Cluster.Read(asksDc: false);
         if (trial.Nodes.FirstOrDefault(node => view.Node(node) is not { IsLost: false }) is { } lost)
             return Fail(run, Verdict.Refused, $"{lost} was lost before its trial under load");
         var step = ContinueTrial(run, view);
-        return step.Run is { Phase: Phase.Gate, Trial.Step: TrialStep.Watched } watched
+        return step is Outcome.Staying { Step.Run: { Trial.Step: TrialStep.Watched } watched }
             ? GoTo(watched, Phase.Gate)
             : step;
     }
 
-    private StepResult WaitForTrial(Run run)
+    private Outcome WaitForTrial(Run run)
     {
         if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
@@ -74,7 +77,7 @@ public sealed partial class NodeRun
             : ContinueTrial(run.WithoutCleanedFailures(view), view);
     }
 
-    private StepResult ContinueTrial(Run run, ClusterView view)
+    private Outcome ContinueTrial(Run run, ClusterView view)
     {
         var trial = run.Trial!;
         var answers = Ask(run, trial);
@@ -98,7 +101,7 @@ public sealed partial class NodeRun
         if (trial.Step == TrialStep.Watched || load.Except(trial.Services).Any())
             return AtStep(run, trial with { Services = load }, TrialStep.Carrying);
         if (load.Count < trial.Services.Count)
-            return StepResult.AtOnce(run with { Trial = trial with { Services = load } });
+            return AtOnce(run with { Trial = trial with { Services = load } });
         if (trial.Step == TrialStep.Carrying)
             return Carry(run, trial);
         var open = silent[true].Concat(silent[false].Where(node => !HasSurvivedSilently(trial, node)));
@@ -108,31 +111,31 @@ public sealed partial class NodeRun
     // Each step that waits for answers has a new question. Returns the last answer of each node to this run.
     private Dictionary<string, TrialAnswer> Ask(Run run, Trial trial)
     {
-        var messages = ports.Trials.ReadMessages();
+        var messages = Ports.Trials.ReadMessages();
         var asked = messages.GetValueOrDefault(run.Node, "");
         var isLast = trial.Step == TrialStep.Carried && run.Policy.Soak > TimeSpan.Zero;
         var question = new TrialQuestion(run.Id, IdOf(trial), trial.Nodes, trial.Subject, isLast).Text;
         var isNew = trial.Step is TrialStep.Asked or TrialStep.Carried && asked != question;
         // An attribute daemon that is restarted may forget it.
         if (isNew || asked.Length == 0)
-            ports.Trials.Send(question);
+            Ports.Trials.Send(question);
         return messages.Select(message => (Node: message.Key, Answer: TrialAnswer.Parse(message.Value)))
             .Where(one => one.Answer?.Run == run.Id).ToDictionary(one => one.Node, one => one.Answer!);
     }
 
     private static string IdOf(Trial trial) => trial.Since.Ticks.ToString();
 
-    private StepResult AtStep(Run run, Trial trial, TrialStep step) =>
-        StepResult.AtOnce(run with { Trial = trial with { Step = step, Since = Now.Uptime } });
+    private Outcome AtStep(Run run, Trial trial, TrialStep step) =>
+        AtOnce(run with { Trial = trial with { Step = step, Since = Now.Uptime } });
 
-    private StepResult BeginToWatch(Run run, Dictionary<string, TrialAnswer> answers)
+    private Outcome BeginToWatch(Run run, Dictionary<string, TrialAnswer> answers)
     {
         var carriers = run.Trial!.Carriers
             .Select(one => one with { Boot = answers.GetValueOrDefault(one.Node)?.Boot ?? "" });
         return AtStep(run, run.Trial with { Carriers = [.. carriers] }, TrialStep.Watched);
     }
 
-    private StepResult WaitForAnswer(Run run, string node)
+    private Outcome WaitForAnswer(Run run, string node)
     {
         var trial = run.Trial!;
         var waited = Now.Uptime - trial.Since;
@@ -140,7 +143,7 @@ public sealed partial class NodeRun
         {
             var what = trial.Step == TrialStep.Asked ? "is ready for" : "is healthy after";
             var message = $"waiting until {node} answers that it {what} its trial under load";
-            return StepResult.Wait(run, waited < RunTimes.ShortWait ? s_poll : s_idlePoll, message);
+            return Wait(run, waited < ShortWait ? Poll : IdlePoll, message);
         }
 
         // If no worker runs there, the next monitor of the agent starts one.
@@ -150,28 +153,28 @@ public sealed partial class NodeRun
             : Fail(run, Ending.OfTrial(trial, node, "stopped answering"));
     }
 
-    private StepResult Carry(Run run, Trial trial)
+    private Outcome Carry(Run run, Trial trial)
     {
         var left = run.Policy.Soak - (Now.Uptime - trial.Since);
         if (left <= TimeSpan.Zero)
             return AtStep(run, trial, TrialStep.Carried);
         var message = $"waiting until {trial.Describe()} for {Seconds(run.Policy.Soak)}";
-        return StepResult.Wait(run, left < s_idlePoll ? left : s_idlePoll, message);
+        return Wait(run, left < IdlePoll ? left : IdlePoll, message);
     }
 
     // No worker answers there. But corosync does: if that node had crashed, it would not be a member any more by now.
     private bool HasSurvivedSilently(Trial trial, string node) =>
-        ports.Forecast.LossTimes(node).DetectionTime.IsKnown(out var time, out _)
-        && Now.Uptime - trial.Since > time + RunTimes.ShortWait;
+        Ports.Forecast.LossTimes(node).DetectionTime.IsKnown(out var time, out _)
+        && Now.Uptime - trial.Since > time + ShortWait;
 
     // The trial does not count for drain_timeout.
-    private StepResult EndTrial(Run run)
+    private Outcome EndTrial(Run run)
     {
         var passed = run.Trial! with { Step = TrialStep.Passed };
-        ports.Trials.Send("");
+        Ports.Trials.Send("");
         var time = Elapsed(run);
         run = run with { Trial = passed, TrialTime = run.TrialTime + time, DrainSince = run.DrainSince + time };
-        var next = passed.IsDrained ? ContinueToKernel(run) : GoTo(run, Phase.Gate);
+        var next = passed.IsDrained ? ContinueToChanges(run) : GoTo(run, Phase.Gate);
         return next with { Message = $"the trial is over: {passed.Describe()}" };
     }
 
@@ -188,9 +191,9 @@ public sealed partial class NodeRun
     {
         if (run is not { Verdict: Verdict.TrialFailed, Trial: { Subject.Patch: { } name } trial }
             || run.Policy.Probation == TimeSpan.Zero
-            || StopReasons.FindCrashed(run, trial, ports.Cluster.Read(asksDc: false)) is not { } crashed)
+            || StopReasons.FindCrashed(run, trial, Ports.Cluster.Read(asksDc: false)) is not { } crashed)
             return;
         var build = run.Work.Patch!.BuildId;
-        ports.Holds.Quarantine(new Quarantine(crashed.Node, crashed.Boot, name, build, Now.Wall));
+        Ports.Holds.Quarantine(new Quarantine(crashed.Node, crashed.Boot, name, build, Now.Wall));
     }
 }

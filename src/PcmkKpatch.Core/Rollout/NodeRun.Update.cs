@@ -1,3 +1,6 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
@@ -5,59 +8,59 @@ namespace PcmkKpatch.Core.Rollout;
 /// that the cluster is stopped on a node while its packages change. So from then on, the run can neither read its token
 /// nor return its node early. It only goes forward.
 /// </summary>
-public sealed partial class NodeRun
+internal sealed partial class NodeRun
 {
     private static readonly TimeSpan s_startTimeout = TimeSpan.FromMinutes(5);
+
     private static readonly TimeSpan s_longTransaction = TimeSpan.FromHours(1);
 
     // Null if the gate may continue.
-    private StepResult? TestUpdate(Run run)
+    private Outcome? TestUpdate(Run run)
     {
         if (run.Update is RunHook)
             return UpdateChecks.CheckHook(run.Policy, run.Node) is { } unset ? Refuse(run, unset) : null;
         if (run.Update is not InstallPackages { IsTested: false } update)
             return null;
-        var issue = UpdateChecks.CheckTransaction(ports.Updater, run.Work, ports.Kernel.Read(), run.Node);
+        var issue = UpdateChecks.CheckTransaction(Ports.Updater, run.Work, Ports.Kernel.Read(), run.Node);
         return issue is null ? GoTo(run.With(update with { IsTested = true }), Phase.Gate) : Refuse(run, issue);
     }
 
     // Everything is checked again before each request, because the worker may have been killed after the last one.
-    private StepResult Leave(Run run)
+    private Outcome Leave(Run run)
     {
-        var state = run.Update!.IsAway ? ports.Software.ReadState() : ClusterState.Running;
+        var state = run.Update!.IsAway ? Ports.Software.ReadState() : ClusterState.Running;
         if (state == ClusterState.Running)
             return TryUnlessEnded(run, StopCluster);
         if (state == ClusterState.InBetween && IsOverdue(run))
             return Fail(run, Verdict.UpdateFailed, $"the cluster did not stop on {run.Node}, so nothing was installed");
-        ports.Software.BlockAndStop();
+        Ports.Software.BlockAndStop();
         return state == ClusterState.Stopped ? GoToNext(run) : WaitForStop(run);
     }
 
-    private StepResult StopCluster(Run run, ClusterView view)
+    private Outcome StopCluster(Run run, ClusterView view)
     {
-        var kernel = ports.Kernel.Read();
-        if (CheckBeforeChange(run, kernel, view) is { } issue)
-            return IsOverdue(run) ? Refuse(run, issue) : StepResult.Wait(run, s_poll, issue.Why);
+        var kernel = Ports.Kernel.Read();
+        if (DrainWatch.CheckBeforeChange(run, kernel, view) is { } issue)
+            return IsOverdue(run) ? Refuse(run, issue) : Wait(run, Poll, issue.Why);
         if (FindWhyNoRebootIsDue(run, kernel) is { } why)
             return Fail(run, Verdict.Refused, why);
         if (!SetRebootToken(run, isRebooting: true))
-            return StepResult.Wait(run, s_readBack, "publishing that this node is about to leave the cluster");
+            return Wait(run, ReadBack, "publishing that this node is about to leave the cluster");
         if (!run.Update!.IsAway)
-            return StepResult.AtOnce(run.With(run.Update with { IsAway = true }));
-        ports.Cluster.BumpCibVersion();
-        ports.Software.BlockAndStop();
+            return AtOnce(run.With(run.Update with { IsAway = true }));
+        Ports.Cluster.BumpCibVersion();
+        Ports.Software.BlockAndStop();
         return WaitForStop(run);
     }
 
-    private static StepResult WaitForStop(Run run) =>
-        StepResult.Wait(run, s_poll, $"stopping the cluster on {run.Node}");
+    private static Outcome WaitForStop(Run run) => Wait(run, Poll, $"stopping the cluster on {run.Node}");
 
     // This phase has no time limit, because a transaction that is killed leaves the node half updated.
-    private StepResult InstallUpdate(Run run)
+    private Outcome InstallUpdate(Run run)
     {
         var attempt = $"{run.Id}-{run.Update!.Repairs}";
         var hook = run.Update is RunHook ? HookCall.Of(run, Phase.Drained) : null;
-        var transaction = ports.Updater.ReadTransaction(attempt, hook);
+        var transaction = Ports.Updater.ReadTransaction(attempt, hook);
         var progress = DescribeWork(run);
         return transaction.State switch
         {
@@ -65,8 +68,8 @@ public sealed partial class NodeRun
             TransactionState.NotStarted when run.Update.Repairs == 0 =>
                 Fail(run, Verdict.UpdateFailed, $"nothing was changed on {run.Node}: the transaction was not started"),
             TransactionState.NotStarted => LeaveIncomplete(run, "the repair was not started"),
-            TransactionState.Running when Elapsed(run) <= s_longTransaction => StepResult.Wait(run, s_poll, progress),
-            TransactionState.Running => StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy(
+            TransactionState.Running when Elapsed(run) <= s_longTransaction => Wait(run, Poll, progress),
+            TransactionState.Running => WaitForYou(run, IdlePoll, NodeState.JoinRemedy(
                 $"{progress} takes more than an hour", "see what it waits for: systemctl status pcmk-kpatch-update")),
             TransactionState.Interrupted => RepairOnce(run) ?? LeaveIncomplete(run, "the transaction was interrupted"),
             TransactionState.Ended when run.Update is RunHook => EndWorkOfHook(run, transaction.Error),
@@ -74,21 +77,21 @@ public sealed partial class NodeRun
         };
     }
 
-    private StepResult StartTransaction(Run run, string attempt)
+    private Outcome StartTransaction(Run run, string attempt)
     {
         // Before a repair, corosync may run.
-        if (!ports.Software.IsBlocked() || ports.Software.ReadState() != ClusterState.Stopped)
+        if (!Ports.Software.IsBlocked() || Ports.Software.ReadState() != ClusterState.Stopped)
         {
-            ports.Software.BlockAndStop();
+            Ports.Software.BlockAndStop();
             return WaitForStop(run);
         }
 
-        var isRepair = run.Update!.Repairs > 0 || ports.Updater.NeedsRepair(run.Update.Id);
+        var isRepair = run.Update!.Repairs > 0 || Ports.Updater.NeedsRepair(run.Update.Id);
         if (run.Update is RunHook)
-            ports.Updater.StartHook(attempt, HookCall.Of(run, Phase.Drained));
+            Ports.Updater.StartHook(attempt, HookCall.Of(run, Phase.Drained));
         else
-            ports.Updater.StartTransaction(attempt, ReadPrepared(run), isRepair);
-        return StepResult.Wait(run, s_poll, DescribeWork(run));
+            Ports.Updater.StartTransaction(attempt, ReadPrepared(run), isRepair);
+        return Wait(run, Poll, DescribeWork(run));
     }
 
     private static string DescribeWork(Run run) => run.Update is InstallPackages packages
@@ -96,7 +99,7 @@ public sealed partial class NodeRun
         : $"calling {HookCall.Of(run, Phase.Drained)}";
 
     // Nothing tells what a hook that has failed has left behind.
-    private StepResult EndWorkOfHook(Run run, string? error)
+    private Outcome EndWorkOfHook(Run run, string? error)
     {
         if (error is not null)
             return LeaveIncomplete(run, $"the hook {HookCall.Of(run, Phase.Drained)} has failed: {error}");
@@ -104,19 +107,19 @@ public sealed partial class NodeRun
         return ContinueUpdated(run.With(hook with { Expected = hook.Running }));
     }
 
-    private PreparedUpdate ReadPrepared(Run run) => ports.Updater.ReadPrepared(run.Update!.Id)
+    private PreparedUpdate ReadPrepared(Run run) => Ports.Updater.ReadPrepared(run.Update!.Id)
         ?? throw new ToolFailedException("the list of packages", null, "it is gone");
 
     // dnf exits with 0 after many failures, so only the RPM database counts (law 9).
-    private StepResult VerifyUpdate(Run run, string? error)
+    private Outcome VerifyUpdate(Run run, string? error)
     {
-        if (!Fact.Try(() => UpdateResult.Of(ReadPrepared(run), ports.Updater.ReadInstalled()))
+        if (!Fact.Try(() => UpdateResult.Of(ReadPrepared(run), Ports.Updater.ReadInstalled()))
             .IsKnown(out var result, out var unknown))
         {
             run = run.Waiting(Now);
-            return run.TimeWaited(Now) > s_minute
+            return run.TimeWaited(Now) > Minute
                 ? LeaveIncomplete(run, $"it cannot be verified: {unknown}")
-                : StepResult.Wait(run, s_idlePoll, unknown);
+                : Wait(run, IdlePoll, unknown);
         }
 
         if (result.Problem is { } problem)
@@ -130,32 +133,32 @@ public sealed partial class NodeRun
         // A scriptlet has failed. The RPM database does not show that.
         if (error is not null)
             return RepairOnce(run) ?? ParkAfterUpdate(run, error);
-        ports.Updater.NoteNeedsRepair(run.Update!.Id, false);
+        Ports.Updater.NoteNeedsRepair(run.Update!.Id, false);
         return ContinueUpdated(run);
     }
 
     // A later run must repair the packages too, if you abort this one. Null if it has tried a repair already.
-    private StepResult? RepairOnce(Run run)
+    private Outcome? RepairOnce(Run run)
     {
-        ports.Updater.NoteNeedsRepair(run.Update!.Id, true);
+        Ports.Updater.NoteNeedsRepair(run.Update!.Id, true);
         return run.Update.Repairs == 0
             ? BeginRepair(run) with { Message = "the transaction has not completed, so it is repeated once" }
             : null;
     }
 
-    private StepResult ContinueUpdated(Run run)
+    private Outcome ContinueUpdated(Run run)
     {
         run = run.With(run.Update! with { IsInstalled = true });
         if (run.Work.Find<BootKernel>() is not { } planned)
             return GoToNext(run);
         if (!run.Work.IsPredictable)
-            planned = planned with { To = ports.BootLoader.ReadNextKernel().OrNull() ?? planned.From };
+            planned = planned with { To = Ports.BootLoader.ReadNextKernel().OrNull() ?? planned.From };
         return (PrepareBootLoader(planned) ?? FindWhyNoReturn(run)) is { } failure
             ? ParkAfterUpdate(run.With(planned), failure)
             : GoToNext(run.With(WithRebootRequested(planned)));
     }
 
-    private StepResult ParkAfterUpdate(Run run, string failure)
+    private Outcome ParkAfterUpdate(Run run, string failure)
     {
         KeepOldKernel(run);
         return LeaveParked(run with { Verdict = Verdict.UpdateFailed, Reason = ParkedAdvice.AfterUpdate + failure });
@@ -164,102 +167,102 @@ public sealed partial class NodeRun
     // The kernel that was installed last has become the default, and it may be another one. Null if all is well.
     private string? PrepareBootLoader(BootKernel planned)
     {
-        var isKnown = ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _);
+        var isKnown = Ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _);
         // Not every machine has a boot loader that we know. Phase rejoin checks the kernel anyway.
         if (!isKnown && planned.To == planned.From)
             return null;
         // Each is asked twice, because a tool that fails once must not park the node.
-        string? Prepare() => ports.BootLoader.CheckFiles(planned.To)
-            ?? (next == planned.To ? null : ports.BootLoader.SetDefault(planned.To));
+        string? Prepare() => Ports.BootLoader.CheckFiles(planned.To)
+            ?? (next == planned.To ? null : Ports.BootLoader.SetDefault(planned.To));
         return Prepare() is null ? null : Prepare();
     }
 
     // The checks before the drain could not see the new kernel, nor what the scriptlets have done.
     private string? FindWhyNoReturn(Run run) =>
-        RebootSafety.FindAfterUpdate(ports.Host, run.Node, run.Policy)?.ToString();
+        RebootSafety.FindAfterUpdate(Ports.Host, run.Node, run.Policy)?.ToString();
 
     // The new kernel may have no initramfs. If this fails, the old one can still be chosen at the console.
     private void KeepOldKernel(Run run)
     {
         if (run.Work.Find<BootKernel>() is { } planned)
-            _ = ports.BootLoader.SetDefault(planned.From);
+            _ = Ports.BootLoader.SetDefault(planned.From);
     }
 
     // The reboot has nothing to check any more, unless you have started the cluster since.
-    private StepResult RebootAfterUpdate(Run run)
+    private Outcome RebootAfterUpdate(Run run)
     {
-        if (ports.Software.ReadState() != ClusterState.Stopped)
-            return TryUnlessEnded(run, Reboot);
-        var inhibitor = ports.Host.FindInhibitor();
-        var late = $"{run.Node} did not reboot within {Seconds(s_rebootTimeout)}";
+        if (Ports.Software.ReadState() != ClusterState.Stopped)
+            return TryUnlessEnded(run, RebootFromCluster);
+        var inhibitor = Ports.Host.FindInhibitor();
+        var late = $"{run.Node} did not reboot within {Seconds(RebootTimeout)}";
         if (IsOverdue(run))
             return EndReboot(run, inhibitor?.ToString() ?? late);
         if (inhibitor is not null)
-            return StepResult.Wait(run, s_idlePoll, inhibitor.Why);
-        ports.Software.Unblock();
+            return Wait(run, IdlePoll, inhibitor.Why);
+        Ports.Software.Unblock();
         return RequestReboot(run);
     }
 
-    private StepResult LeaveIncomplete(Run run, string reason)
+    private Outcome LeaveIncomplete(Run run, string reason)
     {
         KeepOldKernel(run);
-        ports.Host.ClearAbort();
+        Ports.Host.ClearAbort();
         return GoTo(run with { Verdict = Verdict.UpdateFailed, Reason = reason }, Phase.Repair);
     }
 
     // Half of Pacemaker may be new. If it crashed, the node would be fenced, so it does not even join in standby.
-    private StepResult WaitForRepair(Run run)
+    private Outcome WaitForRepair(Run run)
     {
-        if (ports.Updater.IsRepairRequested())
+        if (Ports.Updater.IsRepairRequested())
             return BeginRepair(run);
-        if (ports.Host.IsAbortRequested())
+        if (Ports.Host.IsAbortRequested())
             return ReturnToService(run with { Reason = $"{run.Reason}; then {Stops.DescribeAbort()}" });
-        if (!ports.Software.IsBlocked())
+        if (!Ports.Software.IsBlocked())
             return LeaveParked(run with { Reason = ParkedAdvice.AfterUpdate + run.Reason });
         var issue = Catalogue.UpdateIncomplete.With(run.Node, run.Reason);
         var text = NodeState.JoinRemedy(issue.ToString(), issue.Remedy);
-        ports.Software.Explain(text);
-        return StepResult.WaitForYou(run, s_idlePoll, text);
+        Ports.Software.Explain(text);
+        return WaitForYou(run, IdlePoll, text);
     }
 
     // The parked node has joined, so it leaves the cluster as it did before the update. Null if it stays for now.
-    private StepResult? RepairParked(Run run)
+    private Outcome? RepairParked(Run run)
     {
-        if (!run.HasFailedUpdate || !ports.Updater.IsRepairRequested() || !HasToken(run))
+        if (!run.HasFailedUpdate || !Ports.Updater.IsRepairRequested() || !HasToken(run))
             return null;
-        if (CheckBeforeChange(run, ports.Kernel.Read(), ports.Cluster.Read()) is { } issue)
-            return StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy($"parked: {issue}", issue.Remedy));
+        if (DrainWatch.CheckBeforeChange(run, Ports.Kernel.Read(), Ports.Cluster.Read()) is { } issue)
+            return WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {issue}", issue.Remedy));
         if (!SetRebootToken(run, isRebooting: true))
-            return StepResult.Wait(run, s_readBack, "parked: about to leave the cluster for the repair");
-        ports.Cluster.BumpCibVersion();
+            return Wait(run, ReadBack, "parked: about to leave the cluster for the repair");
+        Ports.Cluster.BumpCibVersion();
         return BeginRepair(run);
     }
 
-    private StepResult BeginRepair(Run run)
+    private static Outcome BeginRepair(Run run)
     {
         var update = run.Update! with { IsAway = true, MustPark = false, Repairs = run.Update.Repairs + 1 };
         return GoTo(run.With(update) with { Verdict = Verdict.Undecided, Reason = "" }, Phase.Update);
     }
 
     // The cluster is only started once: if the DC refuses this node, each try would disturb the others.
-    private StepResult Join(Run run)
+    private Outcome Join(Run run)
     {
         if (run.Update!.IsAway)
             return StartCluster(run);
-        var view = Fact.Try(() => ports.Cluster.Read(asksDc: false)).OrNull();
+        var view = Fact.Try(() => Ports.Cluster.Read(asksDc: false)).OrNull();
         if (view is { QuorumByMembership: true, Local: { Online: true, Pending: false } })
             return run.Update.MustPark ? LeaveParked(run) : GoToNext(run);
-        if (ports.Updater.IsRepairRequested() && ports.Software.ReadState() != ClusterState.Running)
+        if (Ports.Updater.IsRepairRequested() && Ports.Software.ReadState() != ClusterState.Running)
             return BeginRepair(run);
         if (Elapsed(run) <= run.Policy.ConfirmTimeout)
-            return StepResult.Wait(run, s_idlePoll, $"waiting until {run.Node} has joined the cluster");
+            return Wait(run, IdlePoll, $"waiting until {run.Node} has joined the cluster");
         var issue = Catalogue.UpdateNotJoined.With(run.Node, run.Reason);
-        return StepResult.WaitForYou(run, s_idlePoll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy));
+        return WaitForYou(run, IdlePoll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy));
     }
 
-    private StepResult StartCluster(Run run)
+    private Outcome StartCluster(Run run)
     {
-        ports.Software.UnblockAndStart();
-        return StepResult.AtOnce(run.With(run.Update! with { IsAway = false }));
+        Ports.Software.UnblockAndStart();
+        return AtOnce(run.With(run.Update! with { IsAway = false }));
     }
 }

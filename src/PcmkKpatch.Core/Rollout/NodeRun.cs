@@ -1,3 +1,6 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
@@ -5,52 +8,30 @@ namespace PcmkKpatch.Core.Rollout;
 /// a worker that was killed starts again right there. A phase first reads what is left to do, may be killed after any
 /// change, and never sleeps. A rehearsal skips the phases that change the kernel.
 /// </summary>
-public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
+internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
+    : PhaseSteps(new RunContext(ports, clock, FindLimit))
 {
-    // A step may take minutes, because it starts your own programs. So a phase is timed from its real beginning.
-    private Moment Now => clock();
+    private DrainWatch DrainWatch => new(Context);
 
-    // The parts answer questions. Only this class changes a phase or a verdict.
-    private StopReasons Stops => new(
-        ports.Host, ports.Tokens, ports.Holds, ports.Rehearsals, ports.Updates, ports.Cluster, ports.Forecast, clock);
-
-    private TurnOrder Turns =>
-        new(ports.Host, ports.Cluster, ports.Forecast, ports.Rehearsals, ports.Updates, clock);
-
-    private HealthWatch Watch => new(ports.Health, ports.Kernel, ports.Holds, Stops, clock);
-
-    private Probation Probation => Probation.Of(ports, clock);
-
-    private RetryCounts Retries => new(ports.Journal);
+    private SteeringSteps SteeringSteps => new(Context);
 
     /// <summary>Tries the run's phase once.</summary>
     /// <exception cref="ToolFailedException">Try the same step again later.</exception>
     public StepResult Step(Run run)
     {
-        if (run.Boot != ports.Host.BootId)
-            return ContinueAfterReboot(run);
+        if (run.Boot != Ports.Host.BootId)
+            return Follow(ContinueAfterReboot(run));
         // systemctl soft-reboot: the worker was stopped, but the kernel still runs.
         run = run with { IsShutDown = false };
         if (WaitForTimer(run) is { } wait)
-            return wait;
-        // Check the patch again at every step. If it was removed or replaced, halt the rollout.
-        if (run.Verdict == Verdict.Patched && !ports.Kernel.Read().HasInForce(run.Patch!))
-        {
-            var reason = $"{run.Patch!.Name} was in force, but has been removed or replaced";
-            run = run with { Verdict = Verdict.LoadRefused, Reason = reason };
-        }
-
-        // An abort on the way back does nothing more than halt the rollout.
-        if (run is { Phase: Phase.Release, IsReleaseRetry: false, TokenRelease: not TokenRelease.Begun }
-            && !run.Verdict.Halts() && ports.Host.IsAbortRequested())
-            run = run with { Verdict = Verdict.Aborted, Reason = $"{Stops.DescribeAbort()}; {run.Reason}" };
-
+            return Follow(wait);
+        run = CheckVerdict(run);
         if (run is { Steering: Steering.Due, Phase: Phase.Standby or Phase.Confirm })
-            return Steer(run);
+            return Follow(SteeringSteps.Steer(run));
         try
         {
             RenewToken(run);
-            return RowOf(run.Phase).Step(this, run);
+            return Follow(RowOf(run.Phase).Step(this, run));
         }
         catch (ToolFailedException e)
         {
@@ -60,43 +41,72 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         }
     }
 
-    // The other nodes report a token that is older than any run takes. They do not know how slow the resources may be.
-    private void RenewToken(Run run)
+    /// <summary>
+    /// Ends a phase if a tool still fails a minute after its limit. A phase checks its limit after it has read the
+    /// cluster, so a tool that always fails would keep the run there forever.
+    /// </summary>
+    /// <returns>Null if there is time left, or if the phase can only try again.</returns>
+    public StepResult? EndIfOverdue(Run run, ToolFailedException failure)
     {
-        var isSlow = run.Phase switch
+        if (FindLimit(Context, run) + Minute is not { } limit || Elapsed(run) <= limit)
+            return null;
+        var phase = run.Phase.Word();
+        var reason = $"phase {phase} ended after {Seconds(limit)}, because a tool still failed: {failure.Message}";
+        return Follow(RowOf(run.Phase).IfOverdue(this, run, new Overdue(reason, failure.Message)));
+    }
+
+    /// <summary>Ends a run whose journal was lost.</summary>
+    public StepResult Recover(Run run, Token? token, string found) => Follow(EndLostRun(run, token, found));
+
+    /// <summary>The run had ended, but the token names it again.</summary>
+    public Run ReleaseAgain(Run ended) => RepeatRelease(ended);
+
+    /// <summary>Does now what the changes would do before the token is released. Null if there is nothing.</summary>
+    public StepResult? PrepareRelease(Run run) => ChooseDefaultKernel(run) is { } outcome ? Follow(outcome) : null;
+
+    private Run CheckVerdict(Run run)
+    {
+        // Check the patch again at every step. If it was removed or replaced, halt the rollout.
+        if (run.Verdict == Verdict.Patched && !Ports.Kernel.Read().HasInForce(run.Patch!))
         {
-            Phase.Drain => Elapsed(run) > run.Policy.DrainTimeout,
-            Phase.Confirm => Elapsed(run) > run.Policy.ConfirmTimeout,
-            _ => false,
-        };
-        if (isSlow && !IsOverdue(run) && ports.Tokens.Read() is { State: TokenState.Held } token
-            && token.IsHeldBy(run.Node, run.Id) && token.IsOlderThan(s_tokenRenewal, Now.Wall))
-            _ = ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, token.Boot, Now.Wall, token.Use, token.Build));
+            var reason = $"{run.Patch!.Name} was in force, but has been removed or replaced";
+            run = run with { Verdict = Verdict.LoadRefused, Reason = reason };
+        }
+
+        // An abort on the way back does nothing more than halt the rollout.
+        if (run is { Phase: Phase.Release, IsReleaseRetry: false, TokenRelease: not TokenRelease.Begun }
+            && !run.Verdict.Halts() && Ports.Host.IsAbortRequested())
+            run = run with { Verdict = Verdict.Aborted, Reason = $"{Stops.DescribeAbort()}; {run.Reason}" };
+        return run;
     }
 
-    // First ask whether the run may continue. An abort works even if the cluster cannot be read.
-    private StepResult TryUnlessEnded(Run run, Func<Run, ClusterView, StepResult> phase)
+    private StepResult Follow(Outcome outcome)
     {
-        if (Stops.FindInAnyPhase(run) is { } stop)
-            return Fail(run, stop);
-        var isSlowDrain = run.Phase == Phase.Drain && Elapsed(run) >= RunTimes.ShortWait;
-        var view = isSlowDrain ? Stops.ReadWhileWaiting(run) : ports.Cluster.Read();
-        if (EndSteeringIfIdle(run, view) is { } steered)
-            return steered;
-        var end = Stops.FindBeforeChange(run, view);
-        return end is null ? phase(run, view) : Fail(run, end);
+        var step = outcome switch
+        {
+            Outcome.Done(var run) => Enter(run, FindNextPhase(run, run.Phase)),
+            Outcome.Ready(var run) => Follow(RowOf(FindNextPhase(run, run.Phase)).Prepare(this, run)),
+            Outcome.Jump(var run, var phase, var isWaiting) => Enter(run, phase, isWaiting),
+            // A run that failed returns its node to service like any other.
+            Outcome.Returning(var run) => Enter(run, FindNextPhase(run, Phase.Soak)),
+            Outcome.Parking(var run) => Follow(ChooseWayToPark(run)),
+            Outcome.Failed(var run, var verdict, var reason) => Follow(ChooseWayBack(run, verdict, reason)),
+            _ => ((Outcome.Staying)outcome).Step,
+        };
+        return outcome.Message is { } message ? step with { Message = message } : step;
     }
 
-    private static bool IsSuccess(Run run) => run.Verdict.IsSuccess() && !run.IsReleaseRetry;
-
-    // The phase is done: on to the next one that has something to do.
-    private StepResult GoToNext(Run run) => GoTo(run, FindNextPhase(run, run.Phase));
-
-    private Run WithTokenTaken(Run run) => run with { TokenTaken = Now.Wall, TokenSince = Now.Uptime };
+    private StepResult Enter(Run run, Phase phase, bool isWaiting = false) => StepResult.AtOnce(run with
+    {
+        Phase = phase,
+        PhaseSince = Now.Uptime,
+        WaitingSince = isWaiting ? Now.Uptime : null,
+        Ended = null,
+    });
 
     // The run cannot continue. Decides where it goes from this phase. It stays here while the node's health cannot be
     // read.
-    private StepResult Fail(Run run, Verdict verdict, string reason)
+    private Outcome ChooseWayBack(Run run, Verdict verdict, string reason)
     {
         if (run is { Evacuation: Evacuation.Begun, Phase: Phase.Standby or Phase.Drain })
             return EndEvacuation(run, verdict, reason);
@@ -115,79 +125,57 @@ public sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             // First remove what the loader left in the kernel. If it is unknown whether it was started, look there.
             Phase.Load when Probation.WasStarted(run) != false => ReverseFailedLoad(run),
             // Only a reboot makes the kernel safe again, or you decide.
-            _ when IsKernelUnsafe(run) => LeaveUnsafeKernel(run),
+            _ when run.IsKernelUnsafe() => LeaveUnsafeKernel(run),
             // The kernel was changed. The node only returns to service if it is healthy.
-            Phase.Reverse or Phase.Verify or Phase.Soak when run.Rehearsal is null => ReturnIfHealthy(run),
+            Phase.Reverse or Phase.Verify or Phase.Soak when run.Rehearsal is null => Watch.ReturnIfHealthy(run),
             _ => ReturnToService(run),
         };
     }
 
-    private StepResult Fail(Run run, Ending ending) => Fail(run, ending.Verdict, ending.Reason);
+    // The loader was started, so this is a failed load, whatever the reason was.
+    private static Outcome ReverseFailedLoad(Run run) =>
+        GoTo(run.Verdict.Halts() ? run : run with { Verdict = Verdict.LoadRefused }, Phase.Reverse);
 
-    private StepResult Refuse(Run run, Issue issue) =>
-        Fail(run with { RefusedBy = issue.Id }, Verdict.Refused, issue.ToString());
-
-    private static bool IsKernelUnsafe(Run run) => run.Rehearsal is null
-        && run.Phase is Phase.Rejoin or Phase.Reverse or Phase.Verify or Phase.Soak or Phase.BeforeReturn
-        && run.Verdict is Verdict.Unhealthy or Verdict.ReversalStalled;
-
-    // A run that failed returns its node to service like any other.
-    private StepResult ReturnToService(Run run) => GoTo(run, FindNextPhase(run, Phase.Soak));
-
-    private StepResult GoTo(Run run, Phase phase) =>
-        StepResult.AtOnce(run with { Phase = phase, PhaseSince = Now.Uptime, WaitingSince = null, Ended = null });
-
-    /// <summary>
-    /// Ends a phase if a tool still fails a minute after its limit. A phase checks its limit after it has read the
-    /// cluster, so a tool that always fails would keep the run there forever.
-    /// </summary>
-    /// <returns>Null if there is time left, or if the phase can only try again.</returns>
-    public StepResult? EndIfOverdue(Run run, ToolFailedException failure)
+    private Outcome LeaveUnsafeKernel(Run run)
     {
-        if (FindLimit(run) + s_minute is not { } limit || Elapsed(run) <= limit)
-            return null;
-        var phase = run.Phase.Word();
-        var reason = $"phase {phase} ended after {Seconds(limit)}, because a tool still failed: {failure.Message}";
-        return RowOf(run.Phase).IfOverdue(this, run, new Overdue(reason, failure.Message));
+        // A reboot removes the patch. It only helps against the new kernel itself if the old one starts then.
+        var doesRebootHelp = run.Patch is not null || run.Work.KeepsOldKernel;
+        var mayReboot = run.Policy.Rollback == Rollback.Reboot && doesRebootHelp;
+        return KeepOutOfService(run, mayReboot ? Phase.Rollback : Phase.Parked);
     }
 
-    private bool IsOverdue(Run run) => Elapsed(run) > FindLimit(run);
+    // Only a node that has joined the cluster can tell the others that it is parked.
+    private Outcome ChooseWayToPark(Run run) => run.Update is { IsAway: true } update
+        ? GoTo(run.With(update with { MustPark = true }), Phase.Join)
+        : KeepOutOfService(run, Phase.Parked);
 
-    private TimeSpan? FindLimit(Run run) => RowOf(run.Phase).Limit(this, run);
+    // An abort that you requested before this was known must not return the node to service.
+    private Outcome KeepOutOfService(Run run, Phase phase)
+    {
+        Ports.Host.ClearAbort();
+        if (phase == Phase.Parked && run is { Drain: DrainMode.None, IsStandbyPending: false })
+            run = run with { Evacuation = Evacuation.Due };
+        return GoTo(run, phase);
+    }
 
-    private static readonly TimeSpan s_minute = TimeSpan.FromMinutes(1);
+    private TurnOrder Turns =>
+        new(Ports.Host, Ports.Cluster, Ports.Forecast, Ports.Rehearsals, Ports.Updates, Clock);
+
+    private RetryCounts Retries => new(Ports.Journal);
+
+    // The other nodes report a token that is older than any run takes. They do not know how slow the resources may be.
+    private void RenewToken(Run run)
+    {
+        var isSlow = run.Phase switch
+        {
+            Phase.Drain => Elapsed(run) > run.Policy.DrainTimeout,
+            Phase.Confirm => Elapsed(run) > run.Policy.ConfirmTimeout,
+            _ => false,
+        };
+        if (isSlow && !IsOverdue(run) && Ports.Tokens.Read() is { State: TokenState.Held } token
+            && token.IsHeldBy(run.Node, run.Id) && token.IsOlderThan(s_tokenRenewal, Now.Wall))
+            _ = Ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, token.Boot, Now.Wall, token.Use, token.Build));
+    }
+
     private static readonly TimeSpan s_tokenRenewal = TimeSpan.FromMinutes(20);
-
-    // How soon to read again: after a change of our own, if something is in progress, and if it may take forever.
-    private static readonly TimeSpan s_readBack = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan s_idlePoll = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_movePoll = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan s_usualMove = TimeSpan.FromSeconds(2);
-
-    private TimeSpan Elapsed(Run run) => run.TimeInPhase(Now);
-
-    // While resources move. Most need only a moment. If it takes long, read less often, because the DC logs each
-    // question.
-    private static TimeSpan PollWhileMoving(TimeSpan waited)
-    {
-        if (waited < s_usualMove)
-            return s_movePoll;
-        return waited < RunTimes.ShortWait ? s_poll : s_idlePoll;
-    }
-
-    private static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0} s";
-
-    private bool HasToken(Run run) => ports.Tokens.Read()?.IsHeldBy(run.Node, run.Id) == true;
-
-    private Preflight PreflightOf(Run run, KernelView kernel) => new(ports, run.Policy, run.Node, Now)
-    {
-        Kernel = kernel,
-        Work = run.Work,
-        IsRehearsal = run.Rehearsal is not null,
-        Drain = run.Drain,
-        HasHadTrial = run.Trial?.Step == TrialStep.Passed,
-    };
-
-    private static TokenUse UseOfToken(Run run) => run.Rehearsal is null ? TokenUse.Run : TokenUse.Rehearsal;
 }

@@ -10,6 +10,9 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
 
     private Probation Probation => Probation.Of(ports, clock);
 
+    /// <summary>The phases of the table, in its order.</summary>
+    public static IEnumerable<Phase> Phases => NodeRun.Phases;
+
     /// <exception cref="ToolFailedException">Try the same again later.</exception>
     public StepResult Tick()
     {
@@ -42,7 +45,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         Probation.EndForShutdown();
         // You may reboot the node during a long pause. It must not return to its old kernel, as it does after a crash.
         // This comes last, because the boot loader may fail or hang.
-        if (run is { Phase: Phase.Pause } && new NodeRun(ports, clock).ChooseDefaultKernel(run)?.Run is { } chosen)
+        if (run is { Phase: Phase.Pause } && new NodeRun(ports, clock).PrepareRelease(run)?.Run is { } chosen)
             ports.Journal.Write(chosen with { IsShutDown = true });
     }
 

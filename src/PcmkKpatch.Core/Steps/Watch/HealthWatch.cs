@@ -1,3 +1,6 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
+
 namespace PcmkKpatch.Core.Steps;
 
 /// <summary>How healthy the node is.</summary>
@@ -65,4 +68,21 @@ internal sealed class HealthWatch(
 
     /// <summary>Only valid after <see cref="Note"/>.</summary>
     public bool IsUnknownForLong(Run run) => run.TimeWaited(clock()) > LongestUnknown;
+
+    // The kernel was changed, and stays as it is now. If it has reported an error since, the node does not return.
+    public Outcome ReturnIfHealthy(Run run)
+    {
+        var health = CheckKernel(run);
+        run = Note(run, health);
+        if (health.IsGood)
+            return ReturnToService(run);
+        return WaitForHealth(run, health) ?? FailUnhealthy(run, health, "after the load");
+    }
+
+    // A tool that fails once must not park the node, or halt the rollout, however long the phase has taken. Null if the
+    // node is unhealthy, or if its health was unknown for too long.
+    public Outcome? WaitForHealth(Run run, HealthResult health) =>
+        health.Problems.Count > 0 || IsUnknownForLong(run)
+            ? null
+            : Wait(run, Poll, health.Unknown!);
 }
