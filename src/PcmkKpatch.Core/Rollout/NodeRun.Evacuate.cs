@@ -46,9 +46,7 @@ internal sealed partial class NodeRun
     {
         if (run.Patch is { } patch && Ports.Kernel.Read().HasInForce(patch))
             Probation.Start(run);
-        if (run.Work.Find<BootKernel>() is { DefaultKernel: DefaultKernel.New } planned && planned.To != planned.From
-            && Ports.BootLoader.SetDefault(planned.From) is null)
-            run = run.With(planned with { DefaultKernel = DefaultKernel.Old });
+        run = StepsOf(run.Work).Aggregate(run, (before, steps) => steps.PrepareParking(before));
         return LeaveParked(run with { Evacuation = Evacuation.Due, IsStandbyPending = false });
     }
 

@@ -138,7 +138,7 @@ internal sealed partial class NodeRun
             return SteeringSteps.EndSteering(run);
         if (run.Hook is { IsOver: false })
             return GoTo(run, Phase.AfterReturn);
-        if (ChooseDefaultKernel(run) is { } step)
+        if (AskChanges(run.Work, steps => steps.PrepareRelease(run)) is { } step)
             return step;
         Probation.SetEnd(run, ending => AwaitsTrial(ending, onlyFirst: true));
         if (run.IsSuccess())

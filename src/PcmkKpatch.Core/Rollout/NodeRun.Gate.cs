@@ -24,7 +24,7 @@ internal sealed partial class NodeRun
     {
         var kernel = Ports.Kernel.Read();
         var chosen = run.Work.LeavesCluster ? null : ChoosePatch(run.Policy, kernel.Release);
-        if ((FindWhyNoRebootIsDue(run, kernel) ?? FindWhyPatchChanged(run, chosen, token)) is { } why)
+        if ((Departure.FindWhyNotLeave(run, kernel) ?? FindWhyPatchChanged(run, chosen, token)) is { } why)
             return TryWithoutReboot(run, kernel, why) ?? Fail(run, Verdict.Refused, why);
         // Up to Pacemaker 2.1.5, the DC sleeps now, because the token was changed. The checks use that time. But with
         // patch=package, dnf may have taken minutes.
@@ -109,19 +109,6 @@ internal sealed partial class NodeRun
         var checks = PreflightOf(run.With(Work.None), kernel) with { NeedsToken = false };
         return DueWork.Choose(due, task => checks.For(task).Ask(Stage.Acquire).Refusal).Chosen is not null
             ? AtOnce(run.With(Work.None)) with { Message = $"not rebooted: {why}" }
-            : null;
-    }
-
-    // What has changed since the run took the token for a reboot. Null if nothing has, or if it does not reboot.
-    private string? FindWhyNoRebootIsDue(Run run, KernelView kernel)
-    {
-        if (!run.Work.LeavesCluster)
-            return null;
-        if (run.Work.Changes is [BootKernel planned, ..]
-            && DueWork.ReadReboot(run.Policy, kernel, Ports)?.To != planned.To)
-            return $"{run.Node} does not start {planned.To} next any more";
-        return Ports.Cluster.ReadStandby().IsAdministrators
-            ? $"an administrator put {run.Node} in standby, so it is not rebooted"
             : null;
     }
 

@@ -59,12 +59,12 @@ internal sealed partial class NodeRun
         {
             IsSkipped = OnlyAfterFailure,
         },
-        new(Phase.Reboot, (on, run) => on.Reboot(run))
+        new(Phase.Reboot, (on, run) => new RebootSteps(on.Context).Reboot(run))
         {
             IsSkipped = run => !run.Work.Reboots,
             Prepare = NoteHealth,
             Limit = (_, run) => TimeLeftToDrain(run) + (run.Work.IsRebootRequested ? RebootTimeout : Minute),
-            IfOverdue = (_, run, overdue) => EndReboot(run, overdue.Reason),
+            IfOverdue = (_, run, overdue) => RebootSteps.EndReboot(run, overdue.Reason),
         },
         new(Phase.Rejoin, (on, run) => on.Rejoin(run))
         {
@@ -159,6 +159,9 @@ internal sealed partial class NodeRun
 
     private static TimeSpan? FindLimit(RunContext on, Run run) =>
         RowOf(run.Phase).Limit(new NodeRun(on.Ports, on.Clock), run);
+
+    private static ChangeSteps CreateSteps(RunContext on, Change change) =>
+        change is BootKernel ? new RebootSteps(on) : new ChangeSteps(on);
 
     internal static PhaseRow RowOf(Phase phase) => s_phases[(int)phase];
 

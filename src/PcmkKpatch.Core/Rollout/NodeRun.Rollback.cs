@@ -44,7 +44,7 @@ internal sealed partial class NodeRun
         Ports.Tokens.Read() is { State: TokenState.Held, IsReboot: false } token && token.IsHeldBy(run.Node, run.Id)
         && Ports.Tokens.Swap(token, Token.Held(
             run.Node, run.Id, run.Boot, Now.Wall, TokenUse.Reboot, token.Build,
-            FindLongestAbsence(run, TokenUse.Reboot))));
+            Departure.FindLongestAbsence(run, TokenUse.Reboot))));
 
     // Null if the unhealthy node may be rebooted now. If it must not be rebooted, it is parked.
     private Outcome? WaitBeforeRollback(Run run)

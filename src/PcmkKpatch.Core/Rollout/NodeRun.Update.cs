@@ -42,9 +42,9 @@ internal sealed partial class NodeRun
         var kernel = Ports.Kernel.Read();
         if (DrainWatch.CheckBeforeChange(run, kernel, view) is { } issue)
             return IsOverdue(run) ? Refuse(run, issue) : Wait(run, Poll, issue.Why);
-        if (FindWhyNoRebootIsDue(run, kernel) is { } why)
+        if (Departure.FindWhyNotLeave(run, kernel) is { } why)
             return Fail(run, Verdict.Refused, why);
-        if (!SetRebootToken(run, isRebooting: true))
+        if (!Departure.SetRebootToken(run, isRebooting: true))
             return Wait(run, ReadBack, "publishing that this node is about to leave the cluster");
         if (!run.Update!.IsAway)
             return AtOnce(run.With(run.Update with { IsAway = true }));
@@ -142,70 +142,19 @@ internal sealed partial class NodeRun
     {
         Ports.Updater.NoteNeedsRepair(run.Update!.Id, true);
         return run.Update.Repairs == 0
-            ? BeginRepair(run) with { Message = "the transaction has not completed, so it is repeated once" }
+            ? Departure.BeginRepair(run) with { Message = "the transaction has not completed, so it is repeated once" }
             : null;
     }
 
     private Outcome ContinueUpdated(Run run)
     {
         run = run.With(run.Update! with { IsInstalled = true });
-        if (run.Work.Find<BootKernel>() is not { } planned)
-            return GoToNext(run);
-        if (!run.Work.IsPredictable)
-            planned = planned with { To = Ports.BootLoader.ReadNextKernel().OrNull() ?? planned.From };
-        return (PrepareBootLoader(planned) ?? FindWhyNoReturn(run)) is { } failure
-            ? ParkAfterUpdate(run.With(planned), failure)
-            : GoToNext(run.With(WithRebootRequested(planned)));
-    }
-
-    private Outcome ParkAfterUpdate(Run run, string failure)
-    {
-        KeepOldKernel(run);
-        return LeaveParked(run with { Verdict = Verdict.UpdateFailed, Reason = ParkedAdvice.AfterUpdate + failure });
-    }
-
-    // The kernel that was installed last has become the default, and it may be another one. Null if all is well.
-    private string? PrepareBootLoader(BootKernel planned)
-    {
-        var isKnown = Ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _);
-        // Not every machine has a boot loader that we know. Phase rejoin checks the kernel anyway.
-        if (!isKnown && planned.To == planned.From)
-            return null;
-        // Each is asked twice, because a tool that fails once must not park the node.
-        string? Prepare() => Ports.BootLoader.CheckFiles(planned.To)
-            ?? (next == planned.To ? null : Ports.BootLoader.SetDefault(planned.To));
-        return Prepare() is null ? null : Prepare();
-    }
-
-    // The checks before the drain could not see the new kernel, nor what the scriptlets have done.
-    private string? FindWhyNoReturn(Run run) =>
-        RebootSafety.FindAfterUpdate(Ports.Host, run.Node, run.Policy)?.ToString();
-
-    // The new kernel may have no initramfs. If this fails, the old one can still be chosen at the console.
-    private void KeepOldKernel(Run run)
-    {
-        if (run.Work.Find<BootKernel>() is { } planned)
-            _ = Ports.BootLoader.SetDefault(planned.From);
-    }
-
-    // The reboot has nothing to check any more, unless you have started the cluster since.
-    private Outcome RebootAfterUpdate(Run run)
-    {
-        if (Ports.Software.ReadState() != ClusterState.Stopped)
-            return TryUnlessEnded(run, RebootFromCluster);
-        var inhibitor = Ports.Host.FindInhibitor();
-        var late = $"{run.Node} did not reboot within {Seconds(RebootTimeout)}";
-        if (IsOverdue(run))
-            return EndReboot(run, inhibitor?.ToString() ?? late);
-        if (inhibitor is not null)
-            return Wait(run, IdlePoll, inhibitor.Why);
-        Ports.Software.Unblock();
-        return RequestReboot(run);
+        return AskChanges(run.Work, steps => steps.ContinueAfterUpdate(run)) ?? GoToNext(run);
     }
 
     private Outcome LeaveIncomplete(Run run, string reason)
     {
-        KeepOldKernel(run);
+        KeepNodeBootable(run);
         Ports.Host.ClearAbort();
         return GoTo(run with { Verdict = Verdict.UpdateFailed, Reason = reason }, Phase.Repair);
     }
@@ -214,7 +163,7 @@ internal sealed partial class NodeRun
     private Outcome WaitForRepair(Run run)
     {
         if (Ports.Updater.IsRepairRequested())
-            return BeginRepair(run);
+            return Departure.BeginRepair(run);
         if (Ports.Host.IsAbortRequested())
             return ReturnToService(run with { Reason = $"{run.Reason}; then {Stops.DescribeAbort()}" });
         if (!Ports.Software.IsBlocked())
@@ -232,16 +181,10 @@ internal sealed partial class NodeRun
             return null;
         if (DrainWatch.CheckBeforeChange(run, Ports.Kernel.Read(), Ports.Cluster.Read()) is { } issue)
             return WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {issue}", issue.Remedy));
-        if (!SetRebootToken(run, isRebooting: true))
+        if (!Departure.SetRebootToken(run, isRebooting: true))
             return Wait(run, ReadBack, "parked: about to leave the cluster for the repair");
         Ports.Cluster.BumpCibVersion();
-        return BeginRepair(run);
-    }
-
-    private static Outcome BeginRepair(Run run)
-    {
-        var update = run.Update! with { IsAway = true, MustPark = false, Repairs = run.Update.Repairs + 1 };
-        return GoTo(run.With(update) with { Verdict = Verdict.Undecided, Reason = "" }, Phase.Update);
+        return Departure.BeginRepair(run);
     }
 
     // The cluster is only started once: if the DC refuses this node, each try would disturb the others.
@@ -253,7 +196,7 @@ internal sealed partial class NodeRun
         if (view is { QuorumByMembership: true, Local: { Online: true, Pending: false } })
             return run.Update.MustPark ? LeaveParked(run) : GoToNext(run);
         if (Ports.Updater.IsRepairRequested() && Ports.Software.ReadState() != ClusterState.Running)
-            return BeginRepair(run);
+            return Departure.BeginRepair(run);
         if (Elapsed(run) <= run.Policy.ConfirmTimeout)
             return Wait(run, IdlePoll, $"waiting until {run.Node} has joined the cluster");
         var issue = Catalogue.UpdateNotJoined.With(run.Node, run.Reason);

@@ -9,8 +9,10 @@ namespace PcmkKpatch.Core.Rollout;
 /// change, and never sleeps. A rehearsal skips the phases that change the kernel.
 /// </summary>
 internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
-    : PhaseSteps(new RunContext(ports, clock, FindLimit))
+    : ChangeSteps(new RunContext(ports, clock, FindLimit, CreateSteps))
 {
+    private Departure Departure => new(Context);
+
     private DrainWatch DrainWatch => new(Context);
 
     private SteeringSteps SteeringSteps => new(Context);
@@ -62,7 +64,8 @@ internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     public Run ReleaseAgain(Run ended) => RepeatRelease(ended);
 
     /// <summary>Does now what the changes would do before the token is released. Null if there is nothing.</summary>
-    public StepResult? PrepareRelease(Run run) => ChooseDefaultKernel(run) is { } outcome ? Follow(outcome) : null;
+    public StepResult? SettleChanges(Run run) =>
+        AskChanges(run.Work, steps => steps.PrepareRelease(run)) is { } outcome ? Follow(outcome) : null;
 
     private Run CheckVerdict(Run run)
     {

@@ -45,7 +45,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         Probation.EndForShutdown();
         // You may reboot the node during a long pause. It must not return to its old kernel, as it does after a crash.
         // This comes last, because the boot loader may fail or hang.
-        if (run is { Phase: Phase.Pause } && new NodeRun(ports, clock).PrepareRelease(run)?.Run is { } chosen)
+        if (run is { Phase: Phase.Pause } && new NodeRun(ports, clock).SettleChanges(run)?.Run is { } chosen)
             ports.Journal.Write(chosen with { IsShutDown = true });
     }
 

@@ -7,7 +7,12 @@ namespace PcmkKpatch.Core.Steps;
 /// <param name="Ports">The node.</param>
 /// <param name="Clock">A step may take minutes, because it starts your own programs. So it asks again.</param>
 /// <param name="FindLimit">How long the phase of that run may take. Null if it can only try again.</param>
-internal sealed record RunContext(NodePorts Ports, Func<Moment> Clock, Func<RunContext, Run, TimeSpan?> FindLimit);
+/// <param name="StepsOf">The owner of that change.</param>
+internal sealed record RunContext(
+    NodePorts Ports,
+    Func<Moment> Clock,
+    Func<RunContext, Run, TimeSpan?> FindLimit,
+    Func<RunContext, Change, ChangeSteps> StepsOf);
 
 /// <summary>
 /// The owner of some phases. The journal names a phase before it is tried, so a worker that was killed starts again
@@ -35,6 +40,13 @@ internal abstract class PhaseSteps(RunContext context)
     protected TimeSpan Elapsed(Run run) => run.TimeInPhase(Now);
 
     protected bool IsOverdue(Run run) => Elapsed(run) > context.FindLimit(context, run);
+
+    protected IEnumerable<ChangeSteps> StepsOf(Work work) =>
+        work.Changes.Select(change => context.StepsOf(context, change));
+
+    /// <summary>Asks the changes in their order, until one has an answer.</summary>
+    protected T? AskChanges<T>(Work work, Func<ChangeSteps, T?> ask)
+        where T : class => StepsOf(work).Select(ask).FirstOrDefault(answer => answer is not null);
 
     protected bool HasToken(Run run) => Ports.Tokens.Read()?.IsHeldBy(run.Node, run.Id) == true;
 

@@ -1,0 +1,39 @@
+using static PcmkKpatch.Core.Steps.Outcomes;
+
+namespace PcmkKpatch.Core.Steps;
+
+/// <summary>
+/// The owner of one <see cref="Change"/>. The table names its own phases. The other phases ask it these questions, but
+/// only if the work has its change. Null means that it has nothing to add.
+/// </summary>
+internal class ChangeSteps(RunContext context) : PhaseSteps(context)
+{
+    /// <summary>What has changed since the run took the token, so that the node need not leave the cluster.</summary>
+    public virtual string? FindWhyNotDue(Run run, KernelView kernel) => null;
+
+    /// <summary>An update has succeeded, and the cluster is still stopped on the node.</summary>
+    public virtual Outcome? ContinueAfterUpdate(Run run) => null;
+
+    /// <summary>An update has failed, and you may reboot the node.</summary>
+    public virtual void KeepBootable(Run run)
+    {
+    }
+
+    /// <summary>The node has failed in service, and is about to be parked.</summary>
+    public virtual Run PrepareParking(Run run) => run;
+
+    /// <summary>The run has its verdict, and is about to release the token.</summary>
+    public virtual Outcome? PrepareRelease(Run run) => null;
+
+    protected Outcome ParkAfterUpdate(Run run, string failure)
+    {
+        KeepNodeBootable(run);
+        return LeaveParked(run with { Verdict = Verdict.UpdateFailed, Reason = ParkedAdvice.AfterUpdate + failure });
+    }
+
+    protected void KeepNodeBootable(Run run)
+    {
+        foreach (var steps in StepsOf(run.Work))
+            steps.KeepBootable(run);
+    }
+}
