@@ -17,7 +17,7 @@ internal sealed partial class NodeRun
         run = run with { Policy = policy, IsByHand = Ports.Host.IsDebugStart };
         return run.Trial is { Step: TrialStep.Asked } trial && !run.IsByHand
             ? WaitAtGate(run, trial)
-            : TestUpdate(run) ?? AskGate(run, token!);
+            : AskChanges(run.Work, steps => steps.CheckAtGate(run)) ?? AskGate(run, token!);
     }
 
     private Outcome AskGate(Run run, Token token)
@@ -157,9 +157,7 @@ internal sealed partial class NodeRun
         List<Issue> issues =
             [.. warnings, .. ofPatch.Find(Scope.Patch, Stage.Gate), .. realRun.Find(Scope.Reboot, Stage.Gate)];
         issues.AddRange(due.Select(task => task.Unusable).OfType<Issue>());
-        if (work.Update is InstallPackages
-            && UpdateChecks.CheckTransaction(Ports.Updater, work, kernel, run.Node) is { } ofUpdate)
-            issues.Add(ofUpdate);
+        issues.AddRange(StepsOf(work).Select(steps => steps.Rehearse(work, kernel, run.Node)).OfType<Issue>());
         // A reboot always drains the node, and gates cannot switch off all of its checks.
         if (work.LeavesCluster)
             issues = [.. issues.Union(realRun.Find(Scope.Node, Stage.Risk))];

@@ -51,7 +51,7 @@ internal sealed partial class NodeRun
             Prepare = NoteHealth,
             Limit = (_, run) => TimeLeftToDrain(run) + (run.Update!.IsAway ? RebootTimeout : Minute),
         },
-        new(Phase.Update, (on, run) => on.InstallUpdate(run))
+        new(Phase.Update, (on, run) => ((UpdateSteps)CreateSteps(on.Context, run.Update!)).Update(run))
         {
             IsSkipped = run => run.Update is null,
         },
@@ -160,8 +160,13 @@ internal sealed partial class NodeRun
     private static TimeSpan? FindLimit(RunContext on, Run run) =>
         RowOf(run.Phase).Limit(new NodeRun(on.Ports, on.Clock), run);
 
-    private static ChangeSteps CreateSteps(RunContext on, Change change) =>
-        change is BootKernel ? new RebootSteps(on) : new ChangeSteps(on);
+    private static ChangeSteps CreateSteps(RunContext on, Change change) => change switch
+    {
+        RunHook => new HookWorkSteps(on),
+        InstallPackages => new PackageSteps(on),
+        BootKernel => new RebootSteps(on),
+        _ => new ChangeSteps(on),
+    };
 
     internal static PhaseRow RowOf(Phase phase) => s_phases[(int)phase];
 

@@ -9,7 +9,7 @@ namespace PcmkKpatch.Core.Rollout;
 /// change, and never sleeps. A rehearsal skips the phases that change the kernel.
 /// </summary>
 internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
-    : ChangeSteps(new RunContext(ports, clock, FindLimit, CreateSteps))
+    : PhaseSteps(new RunContext(ports, clock, FindLimit, CreateSteps))
 {
     private Departure Departure => new(Context);
 

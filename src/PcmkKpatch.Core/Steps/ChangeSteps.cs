@@ -8,6 +8,12 @@ namespace PcmkKpatch.Core.Steps;
 /// </summary>
 internal class ChangeSteps(RunContext context) : PhaseSteps(context)
 {
+    /// <summary>The run has the token, and is about to ask the checks of the gate.</summary>
+    public virtual Outcome? CheckAtGate(Run run) => null;
+
+    /// <summary>What that would find in a real run. A rehearsal asks this, and changes nothing.</summary>
+    public virtual Issue? Rehearse(Work work, KernelView kernel, string node) => null;
+
     /// <summary>What has changed since the run took the token, so that the node need not leave the cluster.</summary>
     public virtual string? FindWhyNotDue(Run run, KernelView kernel) => null;
 

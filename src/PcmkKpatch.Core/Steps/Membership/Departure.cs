@@ -1,4 +1,5 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
+using static PcmkKpatch.Core.Steps.RunTimes;
 
 namespace PcmkKpatch.Core.Steps;
 
@@ -46,4 +47,6 @@ internal sealed class Departure(RunContext context) : PhaseSteps(context)
         var update = run.Update! with { IsAway = true, MustPark = false, Repairs = run.Update.Repairs + 1 };
         return GoTo(run.With(update) with { Verdict = Verdict.Undecided, Reason = "" }, Phase.Update);
     }
+
+    public static Outcome WaitForStop(Run run) => Wait(run, Poll, $"stopping the cluster on {run.Node}");
 }
