@@ -9,6 +9,14 @@ internal sealed partial class NodeRun
     private static readonly TimeSpan s_standbyTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan s_installTimeout = TimeSpan.FromMinutes(10);
 
+    private static readonly Dictionary<Type, Func<RunContext, ChangeSteps>> s_changes = new()
+    {
+        [typeof(RunHook)] = on => new HookWorkSteps(on),
+        [typeof(InstallPackages)] = on => new PackageSteps(on),
+        [typeof(BootKernel)] = on => new RebootSteps(on),
+        [typeof(LoadPatch)] = on => new PatchSteps(on),
+    };
+
     private static readonly PhaseRow[] s_phases =
     [
         new(Phase.Acquire, (on, run) => on.Acquire(run)),
@@ -72,27 +80,27 @@ internal sealed partial class NodeRun
             Limit = (_, run) => run.Policy.ConfirmTimeout,
             IfOverdue = FailAs(Verdict.RebootFailed),
         },
-        new(Phase.Install, (on, run) => on.Install(run))
+        new(Phase.Install, (on, run) => new PatchSteps(on.Context).Install(run))
         {
             IsSkipped = run => run.Patch?.Package is null,
             Limit = (_, _) => s_installTimeout,
             IfOverdue = FailAs(Verdict.InstallFailed),
         },
-        new(Phase.Load, (on, run) => on.Load(run))
+        new(Phase.Load, (on, run) => new PatchSteps(on.Context).Load(run))
         {
             IsSkipped = run => run.Patch is null,
-            Prepare = (on, run) => on.ContinueToLoad(run),
+            Prepare = (on, run) => new PatchSteps(on.Context).ContinueToLoad(run),
             // The checks before the load have less time.
             Limit = (_, run) => TimeLeftToDrain(run) + run.Policy.TransitionTimeout,
             ChangesKernel = true,
         },
-        new(Phase.Reverse, (on, run) => on.Reverse(run))
+        new(Phase.Reverse, (on, run) => new PatchSteps(on.Context).Reverse(run))
         {
             IsSkipped = OnlyAfterFailure,
             ChangesKernel = true,
         },
         new(Phase.Verify, (on, run) =>
-            run.Rehearsal is null ? on.Verify(run) : on.VerifyRehearsal(run))
+            run.Rehearsal is null ? new PatchSteps(on.Context).Verify(run) : on.VerifyRehearsal(run))
         {
             IsSkipped = run => run.Patch is null && run.Rehearsal is null,
             Prepare = NoteHealth,
@@ -141,7 +149,7 @@ internal sealed partial class NodeRun
             Limit = (on, run) => on.FindPauseLimit(run),
             IfOverdue = (on, run, _) => on.EndPause(run),
         },
-        new(Phase.Persist, (on, run) => on.PersistPatch(run))
+        new(Phase.Persist, (on, run) => new PersistSteps(on.Context).PersistPatch(run))
         {
             IsSkipped = run => !run.IsSuccess() || run.Patch is null || run.Policy.Persist == Persist.No,
             Limit = (_, _) => PersistTimeout,
@@ -160,13 +168,7 @@ internal sealed partial class NodeRun
     private static TimeSpan? FindLimit(RunContext on, Run run) =>
         RowOf(run.Phase).Limit(new NodeRun(on.Ports, on.Clock), run);
 
-    private static ChangeSteps CreateSteps(RunContext on, Change change) => change switch
-    {
-        RunHook => new HookWorkSteps(on),
-        InstallPackages => new PackageSteps(on),
-        BootKernel => new RebootSteps(on),
-        _ => new ChangeSteps(on),
-    };
+    private static ChangeSteps CreateSteps(RunContext on, Change change) => s_changes[change.GetType()](on);
 
     internal static PhaseRow RowOf(Phase phase) => s_phases[(int)phase];
 

@@ -53,7 +53,9 @@ internal sealed partial class NodeRun
 
     private Outcome ContinueWithNewKernel(Run run, KernelView kernel, ClusterView view)
     {
-        var obstacle = FindWhyNoPatchIsLoaded(run, kernel, view);
+        var obstacle = run.Work.Patch is null
+            ? $"no usable patch for {kernel.Release} was found before the reboot"
+            : AskChanges(run.Work, steps => steps.FindWhySkipped(run, kernel, view));
         var patch = obstacle is null ? run.Work.Patch : null;
         // The load may crash the node. When a kernel has started for the first time, kdump builds an initramfs for it.
         if (patch is not null && !IsOverdue(run) && Ports.Host.IsKdumpStarting())
@@ -74,20 +76,5 @@ internal sealed partial class NodeRun
         return obstacle is null || !run.Work.IsPredictable
             ? next
             : next with { Message = $"this run loads no patch: {obstacle}" };
-    }
-
-    // Null if the patch can be loaded now. Otherwise the node returns without it.
-    private string? FindWhyNoPatchIsLoaded(Run run, KernelView kernel, ClusterView view)
-    {
-        if (run.Work.Patch is not { } patch)
-            return $"no usable patch for {kernel.Release} was found before the reboot";
-        if (PatchStates.Check(new PatchChoice.Found(patch), kernel) == PatchState.NewerInForce)
-            return $"a newer patch than {patch.Name} is in force";
-        if (Stops.FindReasonToReturn(run, view) is { } end)
-            return end.Reason;
-        var preflight = PreflightOf(run.With(Work.Of(patch)), kernel) with { Cluster = view };
-        var levels = preflight.Levels;
-        var issues = preflight.Find(Scope.Patch, Stage.Gate);
-        return issues.FirstOrDefault(issue => levels.LevelOf(issue) == GateLevel.Refuse)?.ToString();
     }
 }

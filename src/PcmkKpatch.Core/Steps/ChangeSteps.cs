@@ -6,7 +6,7 @@ namespace PcmkKpatch.Core.Steps;
 /// The owner of one <see cref="Change"/>. The table names its own phases. The other phases ask it these questions, but
 /// only if the work has its change. Null means that it has nothing to add.
 /// </summary>
-internal class ChangeSteps(RunContext context) : PhaseSteps(context)
+internal abstract class ChangeSteps(RunContext context) : PhaseSteps(context)
 {
     /// <summary>The run has the token, and is about to ask the checks of the gate.</summary>
     public virtual Outcome? CheckAtGate(Run run) => null;
@@ -24,6 +24,12 @@ internal class ChangeSteps(RunContext context) : PhaseSteps(context)
     public virtual void KeepBootable(Run run)
     {
     }
+
+    /// <summary>Why the change steps aside, now that the node has joined the cluster again.</summary>
+    public virtual string? FindWhySkipped(Run run, KernelView kernel, ClusterView view) => null;
+
+    /// <summary>The node is being watched. The run must fail if the change was undone.</summary>
+    public virtual Outcome? CheckInSoak(Run run, KernelView kernel) => null;
 
     /// <summary>The node has failed in service, and is about to be parked.</summary>
     public virtual Run PrepareParking(Run run) => run;
