@@ -76,7 +76,7 @@ internal sealed partial class NodeRun
         var checks = new Preflight(Ports, run.Policy, run.Node, Now) { Cluster = now.View, Work = Work.Of(run.Patch) };
         if (checks.FindWhyNoEvacuation() is { } issue)
             return PostponeEvacuation(run, issue.ToString());
-        run = WithBaselines(run with { Evacuation = Evacuation.Begun }, now.View);
+        run = DrainSteps.WithBaselines(run with { Evacuation = Evacuation.Begun }, now.View);
         return GoTo(run with { WhyServicesStay = "", Steering = Steering.Due }, Phase.Standby);
     }
 

@@ -6,65 +6,6 @@ namespace PcmkKpatch.Core.Rollout;
 /// <summary>The phases after the node is back in service: pause, persist and release.</summary>
 internal sealed partial class NodeRun
 {
-    // A pause may last for hours, and each look starts processes.
-    private static readonly TimeSpan s_pausePoll = TimeSpan.FromSeconds(10);
-
-    // The node is patched and back in service. Watch it before the next node may begin: for the parameter pause,
-    // or for the rest of its soak if it had to return early (law 12).
-    private Outcome Pause(Run run)
-    {
-        if (!run.Verdict.IsSuccess())
-            return GoToNext(run);
-        if (!HasToken(run))
-            return Fail(run, Verdict.TakenAway, "the token was taken away from this run during its pause");
-        // The standby can reappear after a partition heals, because the other side still had it.
-        if (Ports.Cluster.ReadStandby().IsOurs)
-            return GoTo(WithPauseTime(run), Phase.Unstandby);
-        var isSoaking = Elapsed(run) < run.SoakLeft;
-        if (Ports.Host.IsAbortRequested())
-            return isSoaking ? Fail(run, Verdict.Aborted, Stops.DescribeAbort()) : GoToNext(WithPauseTime(run));
-        var view = Ports.Cluster.Read(asksDc: false);
-        run = run.WithoutCleanedFailures(view);
-        var health = Watch.Check(run, view);
-        run = Watch.Note(run, health);
-        // If you change the parameter during the pause, the new value counts.
-        var pause = (Ports.Host.ReadPolicy() ?? run.Policy).Pause;
-        var left = (pause > run.SoakLeft ? pause : run.SoakLeft) - Elapsed(run);
-        if (health.Problems.Count > 0 || (left < -HealthWatch.LongestUnknown && Watch.IsUnknownForLong(run)))
-            return FailUnhealthy(run, health, isSoaking ? "in the rest of its soak" : "during its pause");
-        if (left > TimeSpan.Zero)
-        {
-            var (poll, what) = isSoaking
-                ? (IdlePoll, "it serves the rest of its soak")
-                : (s_pausePoll, "pausing before the next node may begin");
-            var progress = $"{run.Node} is {run.Verdict.Word()} and in service; {what}";
-            return Wait(run, left < poll ? left : poll, progress);
-        }
-
-        return health.Unknown is { } unknown
-            ? Wait(run, s_pausePoll, unknown)
-            : GoToNext(WithPauseTime(run));
-    }
-
-    // The pause is over, but the token cannot be read.
-    private Outcome EndPause(Run run)
-    {
-        var health = Watch.Check(run);
-        run = Watch.Note(run, health);
-        if (health.IsGood)
-            return GoToNext(WithPauseTime(run));
-        return Watch.WaitForHealth(run, health) ?? FailUnhealthy(run, health, "during its pause");
-    }
-
-    // You may change the parameter during the pause. The phase must also end if the parameters cannot be read.
-    private TimeSpan FindPauseLimit(Run run)
-    {
-        var pause = (Fact.Try(Ports.Host.ReadPolicy).OrNull() ?? run.Policy).Pause;
-        return pause > run.SoakLeft ? pause : run.SoakLeft;
-    }
-
-    private Run WithPauseTime(Run run) => run with { PauseTime = run.PauseTime + Elapsed(run) };
-
     // The end of every run, successful or not: the token becomes free, or the rollout is halted.
     private Outcome Release(Run run)
     {
@@ -113,7 +54,7 @@ internal sealed partial class NodeRun
     private Outcome ReleaseToken(Run run, Token? token)
     {
         if (!run.IsReleaseRetry)
-            QuarantineAfterTrial(run);
+            TrialSteps.QuarantineAfterTrial(run);
         new UpdatePreparation(Ports, Clock).NoteEnd(run);
         var after = FindNextToken(run, token);
         var ended = run with { Ended = Now.Wall, TimesPostponed = Retries.CountTimesPostponed(run) };

@@ -16,7 +16,7 @@ internal sealed partial class NodeRun
             return Fail(run, Ending.AgentStopped);
         run = run with { Policy = policy, IsByHand = Ports.Host.IsDebugStart };
         return run.Trial is { Step: TrialStep.Asked } trial && !run.IsByHand
-            ? WaitAtGate(run, trial)
+            ? TrialSteps.WaitAtGate(run, trial)
             : AskChanges(run.Work, steps => steps.CheckAtGate(run)) ?? AskGate(run, token!);
     }
 
@@ -56,13 +56,14 @@ internal sealed partial class NodeRun
         // This may ask dnf about the next kernel.
         run = run.Rehearsal is null ? run : NoteWhatARunWouldMeet(run, warnings, preflight);
         var view = Ports.Cluster.Read();
-        var again = AskAgainIfChanged(run, preflight.Cluster, view) ?? WaitBeforeDrain(run, view) ?? BeginHook(run);
+        var again = AskAgainIfChanged(run, preflight.Cluster, view)
+            ?? TrialSteps.WaitBeforeDrain(run, view) ?? HookSteps.BeginHook(run);
         if (again is not null)
             return again;
         if (run.Rehearsal is null && !new PatchKeeper(Ports).PrepareRun(run, kernel))
             return Fail(run, Verdict.Refused, "the patch was removed or replaced after the run had taken the token");
         var text = string.Join("; ", warnings.Select(warning => $"warning: {warning}"));
-        return BeginDrain(run, view) with { Message = text };
+        return DrainSteps.BeginDrain(run, view) with { Message = text };
     }
 
     // A node that has just returned may lack an attribute that a constraint needs, so some resources cannot run there.
@@ -121,30 +122,6 @@ internal sealed partial class NodeRun
         { } patch when patch.IsBuild(token.Build) => null,
         { } patch => $"the patch was replaced by {patch.Name} after the run had taken the token",
     };
-
-    // The gate is open. Journal what the cluster looks like now, because it must look like this again afterwards.
-    private Outcome BeginDrain(Run run, ClusterView view)
-    {
-        run = WithBaselines(run, view);
-        return run.Drain == DrainMode.None ? ContinueDrained(run, view) : GoToNext(run);
-    }
-
-    private Run WithBaselines(Run run, ClusterView view)
-    {
-        var locks = run.Drain == DrainMode.None ? [] : Ports.Lockspaces.Read().Uses();
-        var grows = run.Drain != DrainMode.None && (run.Policy.DrainTimeoutGrows || run.Policy.ConfirmTimeoutGrows);
-        return run with
-        {
-            DrainSince = Now.Uptime,
-            MoveTimes = grows ? Ports.Forecast.MoveTimes(run.Node) : null,
-            IsStandbyPending = run.NeedsStandby(),
-            NodeBaseline = [.. view.Nodes.Where(node => !node.IsLost).Select(node => node.Name)],
-            AttributeBaseline = NeededNode.FindAttributes(view),
-            ResourceBaseline = Baseline.Of(view),
-            FailureBaseline = view.Failures,
-            StorageBaseline = [.. locks.Select(use => use.Key)],
-        };
-    }
 
     // The checks of the patch do not stop a rehearsal. Note what they would say.
     private Run NoteWhatARunWouldMeet(Run run, List<Issue> warnings, Preflight rehearsal)

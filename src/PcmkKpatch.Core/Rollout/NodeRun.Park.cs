@@ -16,7 +16,7 @@ internal sealed partial class NodeRun
         var view = Stops.ReadWhileWaiting(run);
         if (Stops.FindEndOfStandby(run, view) is { } end)
             return ReturnToService(returned with { Reason = $"{run.Reason}; then {end.Reason}" });
-        if (RepairParked(run) is { } repair)
+        if (MembershipSteps.RepairParked(run) is { } repair)
             return repair;
         var reason = ParkedAdvice.DescribeStay(run.Reason, run.WhyServicesStay);
         var parked = KeepTokenParked(run, reason);

@@ -24,36 +24,36 @@ internal sealed partial class NodeRun
         {
             Limit = (_, _) => IdleTimeout,
         },
-        new(Phase.BeforeDrain, (on, run) => on.CallBeforeDrain(run))
+        new(Phase.BeforeDrain, (on, run) => new HookSteps(on.Context).CallBeforeDrain(run))
         {
             // Only the gate leads there.
             IsSkipped = _ => true,
             Limit = (_, run) => run.Policy.DrainTimeout,
         },
-        new(Phase.Standby, (on, run) => on.Standby(run))
+        new(Phase.Standby, (on, run) => new DrainSteps(on.Context).Standby(run))
         {
             IsSkipped = run => !run.NeedsStandby(),
             Limit = (_, _) => s_standbyTimeout,
             IfOverdue = FailAs(Verdict.DrainFailed),
         },
-        new(Phase.Drain, (on, run) => on.Drain(run))
+        new(Phase.Drain, (on, run) => new DrainSteps(on.Context).Drain(run))
         {
             IsSkipped = run => run.Drain == DrainMode.None,
             Limit = (_, run) => TimeLeftToDrain(run),
             IfOverdue = FailAs(Verdict.DrainFailed),
         },
-        new(Phase.Trial, (on, run) => on.WaitForTrial(run))
+        new(Phase.Trial, (on, run) => new TrialSteps(on.Context).WaitForTrial(run))
         {
             IsSkipped = run => run.Trial is not { IsDrained: true, Step: not TrialStep.Passed },
-            Limit = (_, run) => run.Trial!.Since - run.PhaseSince + FindStepLimit(run, run.Trial),
+            Limit = (_, run) => run.Trial!.Since - run.PhaseSince + TrialSteps.FindStepLimit(run, run.Trial),
         },
-        new(Phase.Drained, (on, run) => on.CallDrained(run))
+        new(Phase.Drained, (on, run) => new HookSteps(on.Context).CallDrained(run))
         {
             // On request, phase update makes this call.
             IsSkipped = run => run.Hook is null || run.Update is RunHook,
             Limit = (_, run) => run.Policy.DrainTimeout,
         },
-        new(Phase.Leave, (on, run) => on.Leave(run))
+        new(Phase.Leave, (on, run) => new MembershipSteps(on.Context).Leave(run))
         {
             IsSkipped = run => run.Update is null,
             Prepare = NoteHealth,
@@ -63,7 +63,7 @@ internal sealed partial class NodeRun
         {
             IsSkipped = run => run.Update is null,
         },
-        new(Phase.Repair, (on, run) => on.WaitForRepair(run))
+        new(Phase.Repair, (on, run) => new MembershipSteps(on.Context).WaitForRepair(run))
         {
             IsSkipped = OnlyAfterFailure,
         },
@@ -74,7 +74,7 @@ internal sealed partial class NodeRun
             Limit = (_, run) => TimeLeftToDrain(run) + (run.Work.IsRebootRequested ? RebootTimeout : Minute),
             IfOverdue = (_, run, overdue) => RebootSteps.EndReboot(run, overdue.Reason),
         },
-        new(Phase.Rejoin, (on, run) => on.Rejoin(run))
+        new(Phase.Rejoin, (on, run) => new MembershipSteps(on.Context).Rejoin(run))
         {
             IsSkipped = run => !run.Work.LeavesCluster,
             Limit = (_, run) => run.Policy.ConfirmTimeout,
@@ -99,8 +99,9 @@ internal sealed partial class NodeRun
             IsSkipped = OnlyAfterFailure,
             ChangesKernel = true,
         },
-        new(Phase.Verify, (on, run) =>
-            run.Rehearsal is null ? new PatchSteps(on.Context).Verify(run) : on.VerifyRehearsal(run))
+        new(Phase.Verify, (on, run) => run.Rehearsal is null
+            ? new PatchSteps(on.Context).Verify(run)
+            : new SoakSteps(on.Context).VerifyRehearsal(run))
         {
             IsSkipped = run => run.Patch is null && run.Rehearsal is null,
             Prepare = NoteHealth,
@@ -108,46 +109,46 @@ internal sealed partial class NodeRun
             Limit = (_, run) => run.Rehearsal is null ? null : HealthWatch.LongestUnknown,
             ChangesKernel = true,
         },
-        new(Phase.Soak, (on, run) => on.Soak(run))
+        new(Phase.Soak, (on, run) => new SoakSteps(on.Context).Soak(run))
         {
             IsSkipped = run => run.Rehearsal is not null,
             Limit = (_, run) => run.Policy.Soak,
-            IfOverdue = (on, run, _) => on.EndSoak(run),
+            IfOverdue = (on, run, _) => new SoakSteps(on.Context).EndSoak(run),
         },
         new(Phase.Rollback, (on, run) => on.RollBack(run))
         {
             IsSkipped = OnlyAfterFailure,
             ChangesKernel = true,
         },
-        new(Phase.Join, (on, run) => on.Join(run))
+        new(Phase.Join, (on, run) => new MembershipSteps(on.Context).Join(run))
         {
             IsSkipped = run => run.Update is not { IsAway: true },
         },
-        new(Phase.BeforeReturn, (on, run) => on.CallBeforeReturn(run))
+        new(Phase.BeforeReturn, (on, run) => new HookSteps(on.Context).CallBeforeReturn(run))
         {
             IsSkipped = run => run is not { Hook.IsOver: false, DrainSince: not null },
             Limit = (_, run) => run.Policy.DrainTimeout,
-            IfOverdue = (_, run, overdue) => EndCall(run, new HookAnswer(overdue.Error)),
+            IfOverdue = (_, run, overdue) => HookSteps.EndCall(run, new HookAnswer(overdue.Error)),
         },
-        new(Phase.Unstandby, (on, run) => on.Unstandby(run))
+        new(Phase.Unstandby, (on, run) => new ReturnSteps(on.Context).Unstandby(run))
         {
             IsSkipped = run => run.Drain == DrainMode.None && !run.IsStandbyPending,
         },
-        new(Phase.Confirm, (on, run) => on.Confirm(run))
+        new(Phase.Confirm, (on, run) => new ReturnSteps(on.Context).Confirm(run))
         {
             IsSkipped = run => run.IsReleaseRetry,
             Limit = (_, run) => run.ConfirmLimit,
-            IfOverdue = (_, run, overdue) => GiveUpWaiting(run, overdue.Error),
+            IfOverdue = (_, run, overdue) => ReturnSteps.GiveUpWaiting(run, overdue.Error),
         },
-        new(Phase.AfterReturn, (on, run) => on.CallAfterReturn(run))
+        new(Phase.AfterReturn, (on, run) => new HookSteps(on.Context).CallAfterReturn(run))
         {
             IsSkipped = run => run.Hook is not { IsOver: false },
         },
-        new(Phase.Pause, (on, run) => on.Pause(run))
+        new(Phase.Pause, (on, run) => new SoakSteps(on.Context).Pause(run))
         {
             IsSkipped = run => !run.IsSuccess() || (run.Policy.Pause == TimeSpan.Zero && run.SoakLeft == TimeSpan.Zero),
-            Limit = (on, run) => on.FindPauseLimit(run),
-            IfOverdue = (on, run, _) => on.EndPause(run),
+            Limit = (on, run) => new SoakSteps(on.Context).FindPauseLimit(run),
+            IfOverdue = (on, run, _) => new SoakSteps(on.Context).EndPause(run),
         },
         new(Phase.Persist, (on, run) => new PersistSteps(on.Context).PersistPatch(run))
         {

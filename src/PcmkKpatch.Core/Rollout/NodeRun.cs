@@ -13,9 +13,15 @@ internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
 {
     private Departure Departure => new(Context);
 
+    private DrainSteps DrainSteps => new(Context);
+
     private DrainWatch DrainWatch => new(Context);
 
+    private MembershipSteps MembershipSteps => new(Context);
+
     private SteeringSteps SteeringSteps => new(Context);
+
+    private TrialSteps TrialSteps => new(Context);
 
     /// <summary>Tries the run's phase once.</summary>
     /// <exception cref="ToolFailedException">Try the same step again later.</exception>

@@ -1,25 +1,25 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
 /// <summary>
 /// The phases that call your hook: before-drain, drained, before-return and after-return. A call ends with the worker,
 /// and the next worker repeats it. A call that fails halts the rollout, but never keeps a node out of service.
 /// </summary>
-internal sealed partial class NodeRun
+internal sealed class HookSteps(RunContext context) : PhaseSteps(context)
 {
     // The gate is open. Null if the drain may begin.
-    private static Outcome? BeginHook(Run run) => run is { Hook: null, Policy.Hook: { } program }
+    public static Outcome? BeginHook(Run run) => run is { Hook: null, Policy.Hook: { } program }
         ? GoTo(run with { Hook = new HookCalls(program) }, Phase.BeforeDrain)
         : null;
 
     // The hook may move services, so the run passes the gate again.
-    private Outcome CallBeforeDrain(Run run) =>
+    public Outcome CallBeforeDrain(Run run) =>
         CallBeforeChange(run, () => Stops.FindInAnyPhase(run), () => GoTo(run, Phase.Gate));
 
     // Each call has drain_timeout for itself.
-    private Outcome CallDrained(Run run) => CallBeforeChange(
+    public Outcome CallDrained(Run run) => CallBeforeChange(
         run,
         () => Stops.FindInAnyPhase(run) ?? Stops.FindBeforeChange(run, Stops.ReadWhileWaiting(run)),
         () => ContinueToChanges(run with { DrainSince = run.DrainSince + Elapsed(run) }));
@@ -37,7 +37,7 @@ internal sealed partial class NodeRun
             : next() with { Message = Describe(run, "has succeeded") };
     }
 
-    private Outcome CallBeforeReturn(Run run)
+    public Outcome CallBeforeReturn(Run run)
     {
         // After a crash, the hook may need the cluster.
         var view = Stops.ReadWhileWaiting(run);
@@ -56,7 +56,7 @@ internal sealed partial class NodeRun
             : next;
     }
 
-    private Outcome CallAfterReturn(Run run) =>
+    public Outcome CallAfterReturn(Run run) =>
         EndCall(run with { Hook = run.Hook! with { IsOver = true } }, CallOnWayBack(run, mustEnd: () => false));
 
     // These calls are also owed after an abort. Only one that you type meanwhile ends them.
@@ -68,7 +68,7 @@ internal sealed partial class NodeRun
     }
 
     // The node is on its way back, and continues in any case.
-    private static Outcome EndCall(Run run, HookAnswer answer)
+    public static Outcome EndCall(Run run, HookAnswer answer)
     {
         if (answer.Failure is not { } failure)
             return GoToNext(run) with { Message = Describe(run, "has succeeded") };

@@ -1,20 +1,20 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
 /// <summary>
 /// The trial under load (law 12), on the node that waits for it. If its drain moves services, it waits drained and
-/// unchanged, ready to take them back. If not, it waits before its drain, and then passes the gate again. <see
-/// cref="TrialWatch"/> is the other side.
+/// unchanged, ready to take them back. If not, it waits before its drain, and then passes the gate again. TrialWatch is
+/// the other side.
 /// </summary>
-internal sealed partial class NodeRun
+internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
 {
     // A changed node runs your health_check before it answers.
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromMinutes(2);
 
     // The gate is open. Null if the drain may begin.
-    private Outcome? WaitBeforeDrain(Run run, ClusterView view)
+    public Outcome? WaitBeforeDrain(Run run, ClusterView view)
     {
         bool WillMove() => ServiceMap.Of(view).FindArrivals(Ports.Forecast.Drain(run.Node)).Any();
         var planned = PlanTrial(run, view, WillMove);
@@ -26,7 +26,7 @@ internal sealed partial class NodeRun
     }
 
     // Only now it is certain where the services are. Null if the node may be changed.
-    private Outcome? WaitAfterDrain(Run run, ClusterView view) =>
+    public Outcome? WaitAfterDrain(Run run, ClusterView view) =>
         PlanTrial(run, view, willMove: () => false) is { Step: not TrialStep.Passed } trial
             ? GoTo(run with { Trial = trial with { IsDrained = true } }, Phase.Trial)
             : null;
@@ -56,7 +56,7 @@ internal sealed partial class NodeRun
     }
 
     // No service moves before the changed nodes are on probation, and watch themselves. The gate is asked again then.
-    private Outcome WaitAtGate(Run run, Trial trial)
+    public Outcome WaitAtGate(Run run, Trial trial)
     {
         var view = Ports.Cluster.Read(asksDc: false);
         if (trial.Nodes.FirstOrDefault(node => view.Node(node) is not { IsLost: false }) is { } lost)
@@ -67,7 +67,7 @@ internal sealed partial class NodeRun
             : step;
     }
 
-    private Outcome WaitForTrial(Run run)
+    public Outcome WaitForTrial(Run run)
     {
         if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
@@ -178,7 +178,7 @@ internal sealed partial class NodeRun
         return next with { Message = $"the trial is over: {passed.Describe()}" };
     }
 
-    private static TimeSpan FindStepLimit(Run run, Trial trial) => trial.Step switch
+    public static TimeSpan FindStepLimit(Run run, Trial trial) => trial.Step switch
     {
         TrialStep.Asked => run.Policy.ConfirmTimeout,
         TrialStep.Carrying => run.Policy.Soak + s_answerTimeout,
@@ -187,7 +187,7 @@ internal sealed partial class NodeRun
     };
 
     // The changed node quarantines the patch when it is back. But it may never come back (law 7).
-    private void QuarantineAfterTrial(Run run)
+    public void QuarantineAfterTrial(Run run)
     {
         if (run is not { Verdict: Verdict.TrialFailed, Trial: { Subject.Patch: { } name } trial }
             || run.Policy.Probation == TimeSpan.Zero

@@ -1,14 +1,15 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
-/// <summary>
-/// The phases that change the kernel: install, load, verify and soak. If one fails: reverse and rollback.
-/// </summary>
-internal sealed partial class NodeRun
+/// <summary>The phases that watch a changed node: soak and pause. In a rehearsal: verify.</summary>
+internal sealed class SoakSteps(RunContext context) : PhaseSteps(context)
 {
-    private Outcome VerifyRehearsal(Run run) => TryUnlessEnded(run, CheckRehearsed);
+    // A pause may last for hours, and each look starts processes.
+    private static readonly TimeSpan s_pausePoll = TimeSpan.FromSeconds(10);
+
+    public Outcome VerifyRehearsal(Run run) => TryUnlessEnded(run, CheckRehearsed);
 
     // Is the node healthy, and was no patch loaded meanwhile?
     private Outcome CheckRehearsed(Run run, ClusterView _)
@@ -35,7 +36,7 @@ internal sealed partial class NodeRun
     }
 
     // Watch the patched node for a while before any resource returns to it.
-    private Outcome Soak(Run run)
+    public Outcome Soak(Run run)
     {
         if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
@@ -94,7 +95,7 @@ internal sealed partial class NodeRun
     }
 
     // The soak is over, but the token cannot be read. The node may still return if its kernel is healthy.
-    private Outcome EndSoak(Run run)
+    public Outcome EndSoak(Run run)
     {
         var kernel = Ports.Kernel.Read();
         if (AskChanges(run.Work, steps => steps.CheckInSoak(run, kernel)) is { } undone)
@@ -103,4 +104,60 @@ internal sealed partial class NodeRun
             return Fail(run, Verdict.Unhealthy, $"unhealthy after the load: {problem.Why}");
         return Watch.ReturnIfHealthy(Succeed(run));
     }
+
+    // The node is patched and back in service. Watch it before the next node may begin: for the parameter pause,
+    // or for the rest of its soak if it had to return early (law 12).
+    public Outcome Pause(Run run)
+    {
+        if (!run.Verdict.IsSuccess())
+            return GoToNext(run);
+        if (!HasToken(run))
+            return Fail(run, Verdict.TakenAway, "the token was taken away from this run during its pause");
+        // The standby can reappear after a partition heals, because the other side still had it.
+        if (Ports.Cluster.ReadStandby().IsOurs)
+            return GoTo(WithPauseTime(run), Phase.Unstandby);
+        var isSoaking = Elapsed(run) < run.SoakLeft;
+        if (Ports.Host.IsAbortRequested())
+            return isSoaking ? Fail(run, Verdict.Aborted, Stops.DescribeAbort()) : GoToNext(WithPauseTime(run));
+        var view = Ports.Cluster.Read(asksDc: false);
+        run = run.WithoutCleanedFailures(view);
+        var health = Watch.Check(run, view);
+        run = Watch.Note(run, health);
+        // If you change the parameter during the pause, the new value counts.
+        var pause = (Ports.Host.ReadPolicy() ?? run.Policy).Pause;
+        var left = (pause > run.SoakLeft ? pause : run.SoakLeft) - Elapsed(run);
+        if (health.Problems.Count > 0 || (left < -HealthWatch.LongestUnknown && Watch.IsUnknownForLong(run)))
+            return FailUnhealthy(run, health, isSoaking ? "in the rest of its soak" : "during its pause");
+        if (left > TimeSpan.Zero)
+        {
+            var (poll, what) = isSoaking
+                ? (IdlePoll, "it serves the rest of its soak")
+                : (s_pausePoll, "pausing before the next node may begin");
+            var progress = $"{run.Node} is {run.Verdict.Word()} and in service; {what}";
+            return Wait(run, left < poll ? left : poll, progress);
+        }
+
+        return health.Unknown is { } unknown
+            ? Wait(run, s_pausePoll, unknown)
+            : GoToNext(WithPauseTime(run));
+    }
+
+    // The pause is over, but the token cannot be read.
+    public Outcome EndPause(Run run)
+    {
+        var health = Watch.Check(run);
+        run = Watch.Note(run, health);
+        if (health.IsGood)
+            return GoToNext(WithPauseTime(run));
+        return Watch.WaitForHealth(run, health) ?? FailUnhealthy(run, health, "during its pause");
+    }
+
+    // You may change the parameter during the pause. The phase must also end if the parameters cannot be read.
+    public TimeSpan FindPauseLimit(Run run)
+    {
+        var pause = (Fact.Try(Ports.Host.ReadPolicy).OrNull() ?? run.Policy).Pause;
+        return pause > run.SoakLeft ? pause : run.SoakLeft;
+    }
+
+    private Run WithPauseTime(Run run) => run with { PauseTime = run.PauseTime + Elapsed(run) };
 }
