@@ -29,6 +29,15 @@ public sealed class StructureTests
     private const string Stored = "Stored";
     private static readonly string[] s_hooks = ["Metadata", "ParameterChecks", "ParameterReader", "Preflight", "Run"];
 
+    // The folder of each change, its record, and its owners.
+    private static readonly Dictionary<string, string[]> s_changes = new()
+    {
+        ["Hook"] = [nameof(RunHook), "HookWorkSteps"],
+        ["Packages"] = [nameof(InstallPackages), "PackageSteps"],
+        ["Reboot"] = [nameof(BootKernel), "RebootSteps"],
+        ["Patch"] = [nameof(LoadPatch), "PatchSteps", "PersistSteps"],
+    };
+
     private static readonly IReadOnlyList<SyntaxTree> s_code =
     [
         .. new[] { "src", "tests", "bench" }
@@ -94,6 +103,43 @@ public sealed class StructureTests
     }
 
     [Test]
+    public void what_any_work_needs_names_no_change()
+    {
+        var names = s_changes.Values.SelectMany(own => own);
+        var naming = FindUses(names, "Steps").Concat(FindUses(names, "Checks")).Concat(FindUses(names, "Rollout"));
+
+        Assert.That(naming.Where(place => !s_lists.Append("PhaseTable").Any(place.Contains)), Is.Empty);
+    }
+
+    [Test]
+    public void no_change_names_another() => Assert.That(
+        s_changes.SelectMany(change => FindUses(
+            s_changes.Values.SelectMany(own => own).Except(change.Value), $"Changes/{change.Key}")),
+        Is.Empty);
+
+    [Test]
+    public void each_change_has_its_folder()
+    {
+        var changes = typeof(Change).Assembly.GetTypes()
+            .Where(type => type.IsSealed && type.IsSubclassOf(typeof(Change)));
+        var folders = Directory.GetDirectories(Sources.Path("src", "PcmkKpatch.Core", "Changes"));
+
+        Assert.That(changes.Select(type => type.Name), Is.EquivalentTo(s_changes.Values.Select(own => own[0])));
+        Assert.That(folders.Select(Path.GetFileName), Is.EquivalentTo(s_changes.Keys));
+    }
+
+    [Test]
+    public void only_the_run_knows_how_its_work_is_stored() => Assert.That(
+        FindUses([nameof(Run.NewKernel), "SkipsReboot"], "")
+            .Where(place => !place.Contains($"/{Stored}/") && !place.Contains("/Run.cs:")),
+        Is.Empty);
+
+    [Test]
+    public void the_run_is_one_class() => Assert.That(
+        Nodes<ClassDeclarationSyntax>().Where(type => type.Identifier.Text == "NodeRun").Select(Where).ToList(),
+        Has.Count.EqualTo(1));
+
+    [Test]
     public void no_folder_is_a_long_flat_list() => Assert.That(
         s_code.Select(tree => Path.GetDirectoryName(tree.FilePath)!).Where(folder => folder.StartsWith("src/"))
             .CountBy(folder => folder).Where(folder => folder.Value > MostFiles),
@@ -101,7 +147,7 @@ public sealed class StructureTests
 
     [Test]
     public void each_phase_has_its_row_in_the_table() =>
-        Assert.That(RolloutWorker.Phases, Is.EqualTo(Enum.GetValues<Phase>()));
+        Assert.That(PhaseTable.Phases, Is.EqualTo(Enum.GetValues<Phase>()));
 
     // The text of a file or an answer is not broken.
     [Test]
@@ -128,6 +174,15 @@ public sealed class StructureTests
     public void prose_fits_into_a_narrow_window(string page) => Assert.That(
         File.ReadLines(Sources.Path(page)).Where(line => line.Length > LongestProse && line[0] is not ('|' or ' ')),
         Is.Empty);
+
+    private static IEnumerable<string> FindUses(IEnumerable<string> names, string folder) =>
+        s_code.Where(tree => tree.FilePath.StartsWith($"src/PcmkKpatch.Core/{folder}"))
+            .SelectMany(tree => tree.GetRoot().DescendantNodes().OfType<IdentifierNameSyntax>())
+            .Where(name => names.Contains(name.Identifier.Text) && !IsCalled(name)).Select(Where);
+
+    // A port may have a method with the name of a change.
+    private static bool IsCalled(SyntaxNode name) =>
+        name.Parent is MemberAccessExpressionSyntax { Parent: InvocationExpressionSyntax } call && call.Name == name;
 
     private static IEnumerable<T> Nodes<T>()
         where T : SyntaxNode => s_code.SelectMany(tree => tree.GetRoot().DescendantNodes().OfType<T>());

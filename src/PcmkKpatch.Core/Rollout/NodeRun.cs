@@ -1,45 +1,41 @@
+using static PcmkKpatch.Core.Rollout.PhaseTable;
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
 namespace PcmkKpatch.Core.Rollout;
 
 /// <summary>
-/// One node's run. It goes through the table in NodeRun.Phases.cs. The journal names each phase before it is tried, so
-/// a worker that was killed starts again right there. A phase first reads what is left to do, may be killed after any
-/// change, and never sleeps. A rehearsal skips the phases that change the kernel.
+/// One node's run. It asks the owner that <see cref="PhaseTable"/> names for its phase, and chooses the next phase from
+/// the outcome. It also decides what follows a failure.
 /// </summary>
-internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
+internal sealed class NodeRun(NodePorts ports, Func<Moment> clock)
     : PhaseSteps(new RunContext(ports, clock, FindLimit, CreateSteps))
 {
-    private Departure Departure => new(Context);
+    private AcquireSteps AcquireSteps => new(Context);
 
-    private DrainSteps DrainSteps => new(Context);
+    private EvacuationSteps EvacuationSteps => new(Context);
 
-    private DrainWatch DrainWatch => new(Context);
-
-    private MembershipSteps MembershipSteps => new(Context);
+    private RecoverySteps RecoverySteps => new(Context);
 
     private SteeringSteps SteeringSteps => new(Context);
-
-    private TrialSteps TrialSteps => new(Context);
 
     /// <summary>Tries the run's phase once.</summary>
     /// <exception cref="ToolFailedException">Try the same step again later.</exception>
     public StepResult Step(Run run)
     {
         if (run.Boot != Ports.Host.BootId)
-            return Follow(ContinueAfterReboot(run));
+            return Follow(RecoverySteps.ContinueAfterReboot(run));
         // systemctl soft-reboot: the worker was stopped, but the kernel still runs.
         run = run with { IsShutDown = false };
-        if (WaitForTimer(run) is { } wait)
+        if (RecoverySteps.WaitForTimer(run) is { } wait)
             return Follow(wait);
         run = CheckVerdict(run);
         if (run is { Steering: Steering.Due, Phase: Phase.Standby or Phase.Confirm })
             return Follow(SteeringSteps.Steer(run));
         try
         {
-            RenewToken(run);
-            return Follow(RowOf(run.Phase).Step(this, run));
+            AcquireSteps.RenewToken(run);
+            return Follow(RowOf(run.Phase).Step(Context, run));
         }
         catch (ToolFailedException e)
         {
@@ -60,14 +56,15 @@ internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             return null;
         var phase = run.Phase.Word();
         var reason = $"phase {phase} ended after {Seconds(limit)}, because a tool still failed: {failure.Message}";
-        return Follow(RowOf(run.Phase).IfOverdue(this, run, new Overdue(reason, failure.Message)));
+        return Follow(RowOf(run.Phase).IfOverdue(Context, run, new Overdue(reason, failure.Message)));
     }
 
     /// <summary>Ends a run whose journal was lost.</summary>
-    public StepResult Recover(Run run, Token? token, string found) => Follow(EndLostRun(run, token, found));
+    public StepResult Recover(Run run, Token? token, string found) =>
+        Follow(RecoverySteps.EndLostRun(run, token, found));
 
     /// <summary>The run had ended, but the token names it again.</summary>
-    public Run ReleaseAgain(Run ended) => RepeatRelease(ended);
+    public Run ReleaseAgain(Run ended) => RecoverySteps.RepeatRelease(ended);
 
     /// <summary>Does now what the changes would do before the token is released. Null if there is nothing.</summary>
     public StepResult? SettleChanges(Run run) =>
@@ -94,7 +91,7 @@ internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
         var step = outcome switch
         {
             Outcome.Done(var run) => Enter(run, FindNextPhase(run, run.Phase)),
-            Outcome.Ready(var run) => Follow(RowOf(FindNextPhase(run, run.Phase)).Prepare(this, run)),
+            Outcome.Ready(var run) => Follow(RowOf(FindNextPhase(run, run.Phase)).Prepare(Context, run)),
             Outcome.Jump(var run, var phase, var isWaiting) => Enter(run, phase, isWaiting),
             // A run that failed returns its node to service like any other.
             Outcome.Returning(var run) => Enter(run, FindNextPhase(run, Phase.Soak)),
@@ -118,12 +115,12 @@ internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
     private Outcome ChooseWayBack(Run run, Verdict verdict, string reason)
     {
         if (run is { Evacuation: Evacuation.Begun, Phase: Phase.Standby or Phase.Drain })
-            return EndEvacuation(run, verdict, reason);
+            return EvacuationSteps.EndEvacuation(run, verdict, reason);
         run = run with { Verdict = verdict, Reason = reason };
         return run.Phase switch
         {
             Phase.Confirm or Phase.Pause when run is { Verdict: Verdict.Unhealthy, Rehearsal: null }
-                and { Evacuation: Evacuation.None, HasMissingResources: false } => ParkInService(run),
+                and { Evacuation: Evacuation.None, HasMissingResources: false } => EvacuationSteps.ParkInService(run),
             // The services that its drain has moved come back.
             Phase.Drain or Phase.Trial when verdict == Verdict.TrialFailed && run.Trial!.IsDrained =>
                 ReturnToService(run with { Steering = Steering.Due }),
@@ -166,25 +163,4 @@ internal sealed partial class NodeRun(NodePorts ports, Func<Moment> clock)
             run = run with { Evacuation = Evacuation.Due };
         return GoTo(run, phase);
     }
-
-    private TurnOrder Turns =>
-        new(Ports.Host, Ports.Cluster, Ports.Forecast, Ports.Rehearsals, Ports.Updates, Clock);
-
-    private RetryCounts Retries => new(Ports.Journal);
-
-    // The other nodes report a token that is older than any run takes. They do not know how slow the resources may be.
-    private void RenewToken(Run run)
-    {
-        var isSlow = run.Phase switch
-        {
-            Phase.Drain => Elapsed(run) > run.Policy.DrainTimeout,
-            Phase.Confirm => Elapsed(run) > run.Policy.ConfirmTimeout,
-            _ => false,
-        };
-        if (isSlow && !IsOverdue(run) && Ports.Tokens.Read() is { State: TokenState.Held } token
-            && token.IsHeldBy(run.Node, run.Id) && token.IsOlderThan(s_tokenRenewal, Now.Wall))
-            _ = Ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, token.Boot, Now.Wall, token.Use, token.Build));
-    }
-
-    private static readonly TimeSpan s_tokenRenewal = TimeSpan.FromMinutes(20);
 }

@@ -10,9 +10,6 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
 
     private Probation Probation => Probation.Of(ports, clock);
 
-    /// <summary>The phases of the table, in its order.</summary>
-    public static IEnumerable<Phase> Phases => NodeRun.Phases;
-
     /// <exception cref="ToolFailedException">Try the same again later.</exception>
     public StepResult Tick()
     {
@@ -37,7 +34,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         // While the kernel is being changed, a reboot may be the only way out. Then the patch stays on probation. A run
         // that is parked because the node did not reboot has not changed the kernel.
         var run = ports.Journal.Read().Run;
-        var isKernelUnsafe = run is { Verdict: not Verdict.RebootFailed } && NodeRun.RowOf(run.Phase).ChangesKernel;
+        var isKernelUnsafe = run is { Verdict: not Verdict.RebootFailed } && PhaseTable.RowOf(run.Phase).ChangesKernel;
         if (run is not null && (!isKernelUnsafe || run.Phase == Phase.Parked))
             ports.Journal.Write(run with { IsShutDown = true });
         if (isKernelUnsafe)

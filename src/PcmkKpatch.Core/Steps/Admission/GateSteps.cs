@@ -1,14 +1,20 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
 /// <summary>The phase that makes sure, with the token, that nothing prevents the run: gate.</summary>
-internal sealed partial class NodeRun
+internal sealed class GateSteps(RunContext context) : PhaseSteps(context)
 {
     private static readonly TimeSpan s_attributeTimeout = TimeSpan.FromSeconds(30);
 
-    private Outcome Gate(Run run)
+    private Departure Departure => new(Context);
+
+    private DrainSteps DrainSteps => new(Context);
+
+    private TrialSteps TrialSteps => new(Context);
+
+    public Outcome Gate(Run run)
     {
         if (Stops.FindInAnyPhase(run, out var token) is { } stop)
             return Fail(run, stop);

@@ -1,13 +1,13 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
 /// <summary>How a run continues after a boot, without its journal, or with a token that it had released.</summary>
-internal sealed partial class NodeRun
+internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
 {
     // The node has booted since the last step. A patch that was only loaded is gone.
-    private Outcome ContinueAfterReboot(Run before)
+    public Outcome ContinueAfterReboot(Run before)
     {
         var cause = FindBootCause(before);
         // Health values of another boot cannot be compared with those of this one.
@@ -38,7 +38,7 @@ internal sealed partial class NodeRun
     }
 
     // Some clusters start minutes after the boot, so that a fence ends first. No time limit runs until then.
-    private Outcome? WaitForTimer(Run run)
+    public Outcome? WaitForTimer(Run run)
     {
         if (run.Phase is Phase.Acquire or Phase.Update or Phase.Repair || !Ports.Host.IsClusterDelayed())
             return null;
@@ -126,7 +126,7 @@ internal sealed partial class NodeRun
     /// that was pushed from a file. The same may have brought our standby back. The run ends once more with its old
     /// verdict.
     /// </summary>
-    private Run RepeatRelease(Run ended)
+    public Run RepeatRelease(Run ended)
     {
         var run = ended.WithoutBaseline() with
         {
@@ -150,7 +150,7 @@ internal sealed partial class NodeRun
     /// <param name="run">A run that has not begun.</param>
     /// <param name="token">The token of the lost run. Null if it does not name this node.</param>
     /// <param name="found">What was found.</param>
-    private Outcome EndLostRun(Run run, Token? token, string found)
+    public Outcome EndLostRun(Run run, Token? token, string found)
     {
         var lost = run with
         {

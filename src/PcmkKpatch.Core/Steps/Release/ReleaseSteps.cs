@@ -1,13 +1,22 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
-/// <summary>The phases after the node is back in service: pause, persist and release.</summary>
-internal sealed partial class NodeRun
+/// <summary>The last phase of every run: release.</summary>
+internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
 {
+    private SteeringSteps SteeringSteps => new(Context);
+
+    private TrialSteps TrialSteps => new(Context);
+
+    private TurnOrder Turns =>
+        new(Ports.Host, Ports.Cluster, Ports.Forecast, Ports.Rehearsals, Ports.Updates, Clock);
+
+    private RetryCounts Retries => new(Ports.Journal);
+
     // The end of every run, successful or not: the token becomes free, or the rollout is halted.
-    private Outcome Release(Run run)
+    public Outcome Release(Run run)
     {
         // A partition may have brought our standby back.
         if (Ports.Cluster.ReadStandby().IsOurs)

@@ -1,20 +1,24 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
 /// <summary>
 /// The services leave a node that has failed in service (law 10). It is parked first. As soon as other nodes can run
 /// all its services, it goes through the phases standby and drain, and is parked again.
 /// </summary>
-internal sealed partial class NodeRun
+internal sealed class EvacuationSteps(RunContext context) : PhaseSteps(context)
 {
     // Each try asks the scheduler.
     private static readonly TimeSpan s_evacuationRetry = TimeSpan.FromSeconds(30);
 
+    private DrainSteps DrainSteps => new(Context);
+
+    private SteeringSteps SteeringSteps => new(Context);
+
     // The run of another node has found that this one has failed in its trial. Null if it has not, or if the node has
     // lost the change since.
-    private Outcome? ParkAfterTrial(Run run, Token? token)
+    public Outcome? ParkAfterTrial(Run run, Token? token)
     {
         if (!Blame.HasFailedInTrial(token, run.Node))
             return null;
@@ -42,7 +46,7 @@ internal sealed partial class NodeRun
     }
 
     // A reboot is the way out, so it must bring back neither the patch nor the kernel. Packages stay anyway.
-    private Outcome ParkInService(Run run)
+    public Outcome ParkInService(Run run)
     {
         if (run.Patch is { } patch && Ports.Kernel.Read().HasInForce(patch))
             Probation.Start(run);
@@ -51,7 +55,7 @@ internal sealed partial class NodeRun
     }
 
     // Null if the node stays as it is for now.
-    private Outcome? BeginEvacuation(Run run, ClusterView view)
+    public Outcome? BeginEvacuation(Run run, ClusterView view)
     {
         if (run.Steering != Steering.None)
             return SteeringSteps.EndSteering(run);
@@ -81,7 +85,7 @@ internal sealed partial class NodeRun
     }
 
     // Unless you have ended the standby, the node is parked with its services again. It keeps its verdict.
-    private Outcome EndEvacuation(Run run, Verdict verdict, string reason)
+    public Outcome EndEvacuation(Run run, Verdict verdict, string reason)
     {
         if (verdict == Verdict.TakenAway && HasToken(run))
             return ReturnToService(run with { Reason = $"{run.Reason}; then {reason}" });

@@ -1,16 +1,25 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
 /// <summary>The phase that waits until a run is due and may begin, and takes the token: acquire.</summary>
-internal sealed partial class NodeRun
+internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
 {
+    private static readonly TimeSpan s_tokenRenewal = TimeSpan.FromMinutes(20);
+
     // A window may stay closed for weeks, and each poll starts processes. But when it opens, no node may notice that so
     // late that it loses its turn.
     private static readonly TimeSpan s_windowPoll = TimeSpan.FromSeconds(30);
 
-    private Outcome Acquire(Run run)
+    private EvacuationSteps EvacuationSteps => new(Context);
+
+    private RecoverySteps RecoverySteps => new(Context);
+
+    private TurnOrder Turns =>
+        new(Ports.Host, Ports.Cluster, Ports.Forecast, Ports.Rehearsals, Ports.Updates, Clock);
+
+    public Outcome Acquire(Run run)
     {
         // This node was made from a copy of another node's disk. The next worker begins a run of its own.
         if (run.Node != Ports.Host.Node)
@@ -22,12 +31,12 @@ internal sealed partial class NodeRun
         // Our standby stops the agent too. An old CIB that was pushed from a file may have brought it back.
         if (Ports.Host.ReadPolicy() is not { } policy)
             return Ports.Cluster.ReadStandby().IsOurs
-                ? EndLostRun(run, token: null, "in the standby of pcmk-kpatch, but without a run")
+                ? RecoverySteps.EndLostRun(run, token: null, "in the standby of pcmk-kpatch, but without a run")
                 : Stay(StepResult.Done("the agent is stopped on this node"));
 
         run = run with { Policy = policy };
         new Halts(Ports.Halts).Remember(token);
-        return ParkAfterTrial(run, token) ?? AcquireForWork(run, token);
+        return EvacuationSteps.ParkAfterTrial(run, token) ?? AcquireForWork(run, token);
     }
 
     private Outcome AcquireForWork(Run run, Token? token)
@@ -189,7 +198,22 @@ internal sealed partial class NodeRun
         if (isOfRun)
             return GoToNext(run.WithTokenTaken(Now));
         return Ports.Journal.FindEnded(token.Run) is { } ended
-            ? AtOnce(RepeatRelease(ended))
-            : EndLostRun(run with { Id = token.Run }, token, "with a token that its journal does not know");
+            ? AtOnce(RecoverySteps.RepeatRelease(ended))
+            : RecoverySteps.EndLostRun(
+                run with { Id = token.Run }, token, "with a token that its journal does not know");
+    }
+
+    // The other nodes report a token that is older than any run takes. They do not know how slow the resources may be.
+    public void RenewToken(Run run)
+    {
+        var isSlow = run.Phase switch
+        {
+            Phase.Drain => Elapsed(run) > run.Policy.DrainTimeout,
+            Phase.Confirm => Elapsed(run) > run.Policy.ConfirmTimeout,
+            _ => false,
+        };
+        if (isSlow && !IsOverdue(run) && Ports.Tokens.Read() is { State: TokenState.Held } token
+            && token.IsHeldBy(run.Node, run.Id) && token.IsOlderThan(s_tokenRenewal, Now.Wall))
+            _ = Ports.Tokens.Swap(token, Token.Held(run.Node, run.Id, token.Boot, Now.Wall, token.Use, token.Build));
     }
 }

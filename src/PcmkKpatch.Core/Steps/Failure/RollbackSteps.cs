@@ -1,12 +1,16 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
 /// <summary>The phase that reboots a node whose kernel is not safe: rollback.</summary>
-internal sealed partial class NodeRun
+internal sealed class RollbackSteps(RunContext context) : PhaseSteps(context)
 {
-    private Outcome RollBack(Run run)
+    private Departure Departure => new(Context);
+
+    private DrainWatch DrainWatch => new(Context);
+
+    public Outcome RollBack(Run run)
     {
         if (Ports.Host.IsAbortRequested())
             return ReturnToService(run);

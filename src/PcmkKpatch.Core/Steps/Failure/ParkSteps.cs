@@ -1,13 +1,17 @@
 using static PcmkKpatch.Core.Steps.Outcomes;
 using static PcmkKpatch.Core.Steps.RunTimes;
 
-namespace PcmkKpatch.Core.Rollout;
+namespace PcmkKpatch.Core.Steps;
 
 /// <summary>The phase of a node that has failed, and waits for you: parked.</summary>
-internal sealed partial class NodeRun
+internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
 {
+    private EvacuationSteps EvacuationSteps => new(Context);
+
+    private MembershipSteps MembershipSteps => new(Context);
+
     // The node is not safe. It stays out of service, with the token, until you abort the run or reboot the node.
-    private Outcome Park(Run run)
+    public Outcome Park(Run run)
     {
         // If the node never rebooted, its new kernel is not the cause, and stays the default.
         var returned = run.Verdict == Verdict.RebootFailed ? run with { Verdict = Verdict.Aborted } : run;
@@ -20,7 +24,7 @@ internal sealed partial class NodeRun
             return repair;
         var reason = ParkedAdvice.DescribeStay(run.Reason, run.WhyServicesStay);
         var parked = KeepTokenParked(run, reason);
-        if (BeginEvacuation(run, view) is { } step)
+        if (EvacuationSteps.BeginEvacuation(run, view) is { } step)
             return step;
         run = NoteServicesThatNeedThisNode(run, view);
         if (run.NeededFor.Length > 0)
