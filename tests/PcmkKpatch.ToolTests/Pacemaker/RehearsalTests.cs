@@ -46,7 +46,7 @@ internal sealed class RehearsalTests
     [Test]
     public void a_request_of_a_newer_version_is_neither_overwritten_nor_deleted()
     {
-        CibAdmin.CreateRehearsal("rehearsal v2 of everything");
+        CibAdmin.Create(new CibValue(CibAdmin.RehearsalId, "rehearsal v2 of everything"));
         var seen = CibRehearsals.ReadRequest()!;
         Assert.That((seen.IsUnreadable, seen.Text), Is.EqualTo((true, "rehearsal v2 of everything")));
         Assert.That(CibRehearsals.Place(s_request), Is.False);

@@ -92,6 +92,17 @@ internal sealed partial class ToolContractTests
         Assert.That(new CibToken().Swap(Token.Free, s_held), Is.True);
     });
 
+    [Test]
+    public void a_change_of_the_update_counts_if_only_its_reply_was_lost() => WithTools(() =>
+    {
+        var request = new UpdateRequest { Id = "u1", Kernel = "6.1", Nodes = ["n1"], By = "anna", Since = default };
+        var ready = request.WithReady("n1");
+        var stored = new CibValue(CibUpdates.Id, ready.Text).Xml;
+        var query = $"case $* in --query*@value*) exit 105 ;; --query*) exec echo '{stored}' ;; esac";
+        Shell.WriteProgram("/usr/sbin/cibadmin", $"{query}; mkdir /run/changed 2>/dev/null && exit 124; exit 105");
+        Assert.That(new CibUpdates().Swap(request, ready), Is.True);
+    });
+
     private static IEnumerable<TestCaseData> UnknownClusters =>
     [
         Row("no cluster, 2.0", Problem(102, "crm_mon: Error: cluster is not available on this node"), NoCluster),

@@ -234,10 +234,6 @@ internal static class CibAdmin
     /// <returns>False if our property set is missing: then no run was ever started in this cluster.</returns>
     public static bool Put(CibValue value) => PutAt($"{SetPath}]", value);
 
-    /// <summary>Requests a rehearsal.</summary>
-    /// <returns>False if one was requested already.</returns>
-    public static bool CreateRehearsal(string value) => Create(new CibValue(RehearsalId, value));
-
     /// <summary>Deletes that request. cibadmin reports success even if there is another one, or none.</summary>
     public static void DeleteRehearsal(string value) =>
         CibWriter.Run(Name, ["--delete", "--xpath", $"{RehearsalPath} and @value='{value}']"]);
@@ -301,7 +297,7 @@ internal static class CibAdmin
         };
     }
 
-    /// <summary>Changes a value if it is still the old one. Null stands for none. Both need no escaping.</summary>
+    /// <summary>One try of <see cref="CibStore.Swap"/>. Both texts need no escaping.</summary>
     /// <returns>False if it had another text and was not changed.</returns>
     public static bool Swap(string id, string? from, string? to, params CibValue[] others)
     {
@@ -313,20 +309,5 @@ internal static class CibAdmin
         // cibadmin reports success even if there was nothing to delete.
         CibWriter.Run(Name, ["--delete", "--xpath", $"{SetPath}]/{isOld}"]);
         return QueryOwn(id) is null;
-    }
-
-    /// <summary>
-    /// Changes the token's text if it is still the old one, and puts the history beside it in the same change. Null
-    /// stands for no token. Without a token before or afterwards, the history is not written.
-    /// </summary>
-    /// <returns>False if the token had another text and was not changed.</returns>
-    /// <exception cref="ToolFailedException">The token may have been changed or not.</exception>
-    public static bool SwapToken(string? from, string? to, CibValue? history = null)
-    {
-        // Both texts go into XPath and XML unescaped. Token never writes these characters, so this text is not from
-        // this program. As XPath it could match any token.
-        if ((from + to).IndexOfAny(['\'', '"', '<', '&']) >= 0)
-            throw new ToolFailedException(Name, null, $"the token was not written by this program: {from}");
-        return Swap(TokenId, from, to, history is null ? [] : [history]);
     }
 }

@@ -15,17 +15,7 @@ internal sealed class CibToken : ITokenStore
     {
         if (from is { HasOldFormat: true } && Catalogue.UpgradeTokenOld.With() is var old)
             throw new ToolFailedException("the CIB", null, NodeState.JoinRemedy(old.ToString(), old.Remedy));
-        bool TrySwap() => CibAdmin.SwapToken(from?.Text, to?.Text, history);
-        try
-        {
-            return TrySwap();
-        }
-        catch (ToolFailedException)
-        {
-            // The change may have been made although its answer was lost. The same change again is harmless. If it
-            // finds another token, that token shows whether the first change was made.
-            return TrySwap() || CibAdmin.QueryToken()?.Text == to?.Text;
-        }
+        return CibStore.Swap(CibAdmin.TokenId, from?.Text, to?.Text, history is null ? [] : [history]);
     }
 }
 
@@ -186,18 +176,7 @@ internal sealed class CibRehearsals : IRehearsalStore
 
     /// <summary>Places the request. The token must exist already.</summary>
     /// <returns>False if there is another request.</returns>
-    public static bool Place(RehearsalRequest request)
-    {
-        try
-        {
-            return CibAdmin.CreateRehearsal(request.Text);
-        }
-        catch (ToolFailedException)
-        {
-            // The request may have been placed although the answer was lost. Then a second attempt finds it.
-            return CibAdmin.CreateRehearsal(request.Text) || ReadRequest() == request;
-        }
-    }
+    public static bool Place(RehearsalRequest request) => CibStore.Swap(CibAdmin.RehearsalId, from: null, request.Text);
 
     /// <summary>Deletes that request and no other one.</summary>
     /// <exception cref="ToolFailedException">The request may have been deleted or not.</exception>

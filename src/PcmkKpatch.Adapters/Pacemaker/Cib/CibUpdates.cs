@@ -10,10 +10,10 @@ internal sealed class CibUpdates : IUpdates
 
     public bool Swap(UpdateRequest? from, UpdateRequest? to)
     {
-        // The text goes into XPath unescaped. That is safe only if this program wrote it.
+        // A newer version may still need it.
         if (from is { IsUnreadable: true })
             throw new ToolFailedException(CibAdmin.Name, null, $"this version did not write the request: {from}");
-        return CibAdmin.Swap(Id, from?.Text, to?.Text);
+        return CibStore.Swap(Id, from?.Text, to?.Text);
     }
 
     // One node at a time, because the lists of all may not fit into one message of attrd.

@@ -20,7 +20,7 @@ internal static class ExpediteCommand
             return Terminal.Refuse("nothing waits for min_age on this node. See: pcmk-kpatch status");
         var before = ports.Candidates.ReadExpedited();
         // The old text goes into XPath.
-        if (before?.All(char.IsAsciiHexDigit) == false || !CibAdmin.Swap(Candidates.ExpeditedId, before, id))
+        if (before?.All(char.IsAsciiHexDigit) == false || !CibStore.Swap(Candidates.ExpeditedId, before, id))
             return Terminal.Refuse($"the property {Candidates.ExpeditedId} was changed by something else. Delete it");
         Terminal.Print($"{what} does not wait for min_age any more. To follow it: pcmk-kpatch status --watch");
         return Exit.NothingToDo;
