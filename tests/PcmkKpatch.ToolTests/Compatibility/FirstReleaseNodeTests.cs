@@ -125,6 +125,10 @@ internal sealed class FirstReleaseNodeTests : IDisposable
     [Test]
     public void the_token_is_not_converted_beside_an_old_node()
     {
+        // The version of a node only counts while its agent runs.
+        const string Agent = """<primitive id="kpatch" class="ocf" provider="pcmk" type="kpatch"/>""";
+        _box.Cib.Add("configuration/resources", $"""<clone id="kpatch-clone">{Agent}</clone>""")
+            .Ran("n2", "kpatch", "start");
         _box.Cib.Publish("n2", ("kpatch-product", "0.1.0"), ("kpatch-state", "idle"));
         AddToken("free");
         var before = _box.Cib.Text;

@@ -203,6 +203,8 @@ internal sealed class Sandbox : IDisposable
             "echo '<pacemaker-result><list name=\"devices\"><item name=\"device\">fence</item></list><status "
                 + "code=\"0\"/></pacemaker-result>'");
         Tool("corosync-quorumtool", Votes);
+        // No node has published a private attribute. A write fails, because no daemon runs here.
+        Tool("attrd_updater", $"case $* in *--query*) exit 78;; esac; exec {_folder.At("real/attrd_updater")} \"$@\"");
     }
 
     /// <summary>Sets the state of the DC.</summary>
