@@ -86,7 +86,7 @@ class Updates:
         return result
 
     def repair(self, index: int) -> None:
-        """In the background: a container cannot end its reboot while a command from outside still runs in it."""
+        """In the background, because the reboot would end the command."""
         self.lab.on(index, "systemd-run --collect pcmk-kpatch update --repair")
 
     def versions(self, name: str) -> list:

@@ -23,10 +23,15 @@ def fenced(stage, count: int) -> None:
     stage.lab.wait_until(f"{count} fences", lambda: len(stage.fences()) >= count, 180)
 
 
+def booted(stage, count: int) -> None:
+    node = stage.roles["running"]
+    stage.lab.wait_until(f"node{node} has booted", lambda: len(stage.boots(node)) >= count and node in stage.lab.running(), 240, interval=0.2)
+
+
 def loaded(stage, count: int) -> None:
     """The patch was passed to the running node's kernel this many times."""
     node = stage.roles["running"]
     stage.lab.wait_until(f"node{node} loads the patch", lambda: stage.rollout.insertions(node) >= count, 120, interval=0.1)
 
 
-VOCABULARY = {"phase": phase, "token": token, "journal": journal, "fenced": fenced, "loaded": loaded}
+VOCABULARY = {"phase": phase, "token": token, "journal": journal, "fenced": fenced, "booted": booted, "loaded": loaded}

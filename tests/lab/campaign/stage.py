@@ -105,6 +105,9 @@ class Stage:
     def fences(self) -> list:
         return [fence["target"] for fence in self.lab.fences()[self._fences_before:]]
 
+    def boots(self, node: int) -> list:
+        return [call for call in self.lab.kernel_calls(node, "kernel") if call["event"] == "boot" and call["time"] >= self._began]
+
     def said(self, node: int) -> str:
         return self.lab.on(node, ["journalctl", "--no-pager", "-o", "cat", "-u", "pcmk-kpatch*", "--since", f"@{self._began:.0f}"]).stdout
 

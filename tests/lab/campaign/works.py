@@ -57,12 +57,16 @@ class Reboot(Work):
         release = release_of(kernel)
         with self.stage.laws.administrator():
             self.rollout.change(reboot="no")
+            # Each node is refused until the other one has published its new kernel. Then either may be the first.
+            self.lab.on(2, ["pcmk-kpatch", "hold", "node2"])
             updates.repository.add(*updates.repository.kernel(kernel))
             updates.publish()
             for node in self.rollout.nodes:
                 self.lab.on(node, ["dnf", "-y", "--refresh", "install", f"kernel-{release}"], timeout=120)
             self.rollout.module = self.lab.module(f"kpatch-5_14_0-427_{number}_1-1-1.ko", where=f"usr/lib/kpatch/{release}", vermagic=release)
             self.lab.on(1, ["pcs", "resource", "update", "kpatch", "reboot=yes"], timeout=120)
+            self.rollout.wait_token("held node=node1")
+            self.lab.on(2, ["pcmk-kpatch", "hold", "--clear", "node2"])
         return self.rollout.nodes
 
 

@@ -115,7 +115,9 @@ class Lab(Driven):
         command = ("bash", "-c", command) if isinstance(command, str) else tuple(str(word) for word in command)
         timeout *= BUSY
         node = self._node(index)
-        argv = node.enter_command(self._with_deadline(command, timeout))
+        # A node that shuts down stops all its processes. nsenter would stop with its child, never collect it, and so keep
+        # the node from ending. `timeout` does not, so it takes nsenter's place.
+        argv = node.enter_command(self._with_deadline(command, timeout), "--no-fork")
         ran = run(argv, timeout=timeout + 30, check=False, **({} if stdin is None else {"stdin": stdin}))
         result = Result(command, ran.exit_code, ran.stdout, ran.stderr)
         return self.checked(index, result, timeout) if check else result
@@ -135,7 +137,7 @@ class Lab(Driven):
 
     @staticmethod
     def _with_deadline(command: tuple, timeout: float, terminal: bool = False) -> list:
-        # `timeout` runs in the node. To kill nsenter from outside would leave its command running in the node.
+        # To kill nsenter instead would leave its command running in the node.
         environment = [f"{k}={v}" for k, v in ENVIRONMENT.items()]
         # A command in its own process group could not read from the terminal.
         foreground = ["--foreground"] if terminal else []

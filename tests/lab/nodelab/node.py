@@ -137,8 +137,8 @@ class Node:
         leader = self.leader()
         return bool(leader) and Path(f"/proc/{leader}/root/run/systemd/private").exists()
 
-    def enter_command(self, command: list) -> list:
+    def enter_command(self, command: list, *options: str) -> list:
         leader = self.leader()
         if not leader:
             raise LabError(f"{self.name} is not running")
-        return ["nsenter", "-t", str(leader), "-m", "-u", "-i", "-n", "-p", "-C", "--", *command]
+        return ["nsenter", "-t", str(leader), "-m", "-u", "-i", "-n", "-p", "-C", *options, "--", *command]
