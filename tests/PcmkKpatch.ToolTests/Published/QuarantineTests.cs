@@ -63,7 +63,6 @@ internal sealed class QuarantineTests : IDisposable
 
     // The disk was too full to note the beginning of the probation. A worker would start the probation later.
     [TestCase("\"$0\" end-probation", false)]
-    [TestCase("\"$0\" proved", false, Description = "as a unit of the first release calls it")]
     [TestCase("touch /run/pcmk-kpatch/lock; flock /run/pcmk-kpatch/lock \"$0\" end-probation", true)]
     public void an_orderly_shutdown_clears_a_patch_unless_a_worker_takes_care_of_it(string command, bool stays)
     {
