@@ -31,9 +31,10 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
     /// </summary>
     public void NoteShutdown()
     {
+        // The run of an earlier boot says how that one has ended, which may have been a crash.
+        var run = ports.Journal.Read().Run is { } stored && stored.Boot == ports.Host.BootId ? stored : null;
         // While the kernel is being changed, a reboot may be the only way out. Then the patch stays on probation. A run
         // that is parked because the node did not reboot has not changed the kernel.
-        var run = ports.Journal.Read().Run;
         var isKernelUnsafe = run is { Verdict: not Verdict.RebootFailed } && PhaseTable.RowOf(run.Phase).ChangesKernel;
         if (run is not null && (!isKernelUnsafe || run.Phase == Phase.Parked))
             ports.Journal.Write(run with { IsShutDown = true });

@@ -340,4 +340,20 @@ public sealed class PersistTests
         Path = $"/usr/lib/kpatch/{SimKernel.Release}/{name}.ko",
         BuildId = $"f{name.Length}",
     };
+
+    [Test]
+    public void a_clean_reboot_before_the_first_step_does_not_hide_a_crash()
+    {
+        var story = new Story();
+        story.UntilPhase(story.A, Phase.Drain);
+        story.A.PowerOff("power cut");
+        story.A.Boot();
+        story.A.Worker.Start();
+
+        story.A.Reboot();
+
+        story.Until(() => story.A.Disk.Last is not null, "the run ends");
+        Assert.That(story.A.Disk.Last!.Verdict, Is.EqualTo(Verdict.NodeDown));
+        Assert.That(story.Token.State, Is.EqualTo(TokenState.Halted));
+    }
 }
