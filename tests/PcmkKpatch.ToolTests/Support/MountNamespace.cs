@@ -43,17 +43,19 @@ internal static partial class MountNamespace
             scratch=$1 runtime=$2 checkout=$3; shift 3
             mount --no-mtab --make-rprivate /
             mount --no-mtab -t tmpfs scratch "$scratch"
-            mkdir "$scratch/runtime" "$scratch/checkout"
-            mount --no-mtab --bind "$runtime" "$scratch/runtime"
-            mount --no-mtab --bind "$checkout" "$scratch/checkout"
             for folder; do
-                mkdir -p "$scratch$folder/upper" "$scratch$folder/work"
-                mount --no-mtab -t overlay -o "lowerdir=$folder,upperdir=$scratch$folder/upper,workdir=$scratch$folder/work" overlay "$folder"
+                room=$scratch$folder
+                mkdir -p "$room/upper" "$room/work" "$room/new"
+                mount --no-mtab -t overlay -o "lowerdir=$folder,upperdir=$room/upper,workdir=$room/work" overlay "$room/new"
+                # An overlay hides the mounts below its folder. The runtime may load a library from there at any moment.
+                for kept in "$runtime" "$checkout"; do
+                    case $kept in "$folder"/*)
+                        mkdir -p "$room/new${kept#"$folder"}"
+                        mount --no-mtab --bind "$kept" "$room/new${kept#"$folder"}" ;;
+                    esac
+                done
+                mount --no-mtab --move "$room/new" "$folder"
             done
-            # An overlay hides the mounts below its folder. The runtime and the checkout may be such mounts.
-            mkdir -p "$runtime" "$checkout"
-            mount --no-mtab --bind "$scratch/checkout" "$checkout"
-            mount --no-mtab --bind "$scratch/runtime" "$runtime"
             mount --no-mtab -t tmpfs run /run
             """;
         var runtime = RuntimeEnvironment.GetRuntimeDirectory();
