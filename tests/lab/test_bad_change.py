@@ -39,6 +39,7 @@ def test_an_update_that_kills_the_database_never_reaches_its_last_node(changes):
     assert not any("rollout-finished" in changes.notices(index) for index in (1, 2, 3))
 
 
+@pytest.mark.qualify
 def test_a_patch_that_panics_under_the_database_costs_one_fence(changes):
     rollout, lab = changes.rollout, changes.lab
     began = time.time()

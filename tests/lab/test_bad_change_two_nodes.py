@@ -78,6 +78,7 @@ def test_without_a_drain_the_services_leave_a_kernel_that_warns(changes):
     assert not rollout.patched(2) and rollout.in_standby() == []
 
 
+@pytest.mark.qualify
 def test_without_a_drain_a_patch_that_panics_never_reaches_the_idle_node(changes):
     rollout, lab = changes.rollout, changes.lab
     changes.define(drain="none")

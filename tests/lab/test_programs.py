@@ -17,7 +17,8 @@ def test_program(program, record_property):
     record_property("counts", str(counts))
     if counts.failed:
         lines = [line for line in output.splitlines() if not line.startswith("ok  ")]
-        pytest.fail("\n".join([f"{program.name}: {counts}", *lines[-400:]]), pytrace=False)
+        first = next((number for number, line in enumerate(lines) if line.lower().startswith("failed ")), -60)
+        pytest.fail("\n".join([f"{program.name}: {counts}", *lines[first:][:400]]), pytrace=False)
 
 
 @pytest.mark.gate
