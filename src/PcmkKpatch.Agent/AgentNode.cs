@@ -51,11 +51,11 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
     public void ForgetPackageQuery() => File.Delete(Paths.Package);
 
     // Since Pacemaker 2.1.7, this is a time, or 0.
-    public bool IsOffline(string other) => FactReader.IsTrue(() =>
+    public bool IsOffline(string other) => Fact.IsTrue(() =>
         CibAdmin.Has($"/cib/status/node_state[@uname=\"{other}\" and (@crmd='offline' or @crmd='0')]", s_deadline));
 
     public IReadOnlyDictionary<string, string> ReadTrialMessages() =>
-        FactReader.Try(() => NodeAttributes.Read(AttributeNames.Trial, s_deadline)).OrNull()
+        Fact.Try(() => NodeAttributes.Read(AttributeNames.Trial, s_deadline)).OrNull()
             ?? new Dictionary<string, string>();
 
     public string? FindStuckWorker() => Heartbeat.FindStuckWorker() is { } stuck

@@ -27,22 +27,36 @@ public static class Fact
 
     public static Fact<T> Unknown<T>(string why) => new(default, why);
 
-    /// <summary>Asks a port. If its tool fails, the reason is kept instead. No other exception is caught.</summary>
-    internal static Fact<T> Try<T>(Func<T> read)
+    /// <summary>Reads a fact. If that fails, the reason is kept instead.</summary>
+    public static Fact<T> Try<T>(Func<T> read)
     {
         try
         {
             return Known(read());
         }
-        catch (ToolFailedException e)
+        catch (Exception e) when (Failures.IsOfReading(e))
         {
             return Unknown<T>(e.Message);
         }
     }
 
+    /// <summary>True if the answer is yes. False if it is no, or if it cannot be read.</summary>
+    public static bool IsTrue(Func<bool> read) => Try(read).IsKnown(out var isTrue, out _) && isTrue;
+
     /// <summary>The value, or null if it is not known.</summary>
     public static T? OrNull<T>(this Fact<T> fact)
         where T : class? => fact.IsKnown(out var value, out _) ? value : null;
+}
+
+/// <summary>Makes a change that may fail.</summary>
+public static class Attempt
+{
+    /// <returns>Null if it worked, otherwise why not.</returns>
+    public static string? Run(Action change) => Fact.Try(() =>
+    {
+        change();
+        return true;
+    }).Unknown;
 }
 
 /// <summary>
@@ -75,27 +89,8 @@ public static class Failures
     public static bool IsOfToolOrFile(Exception e) =>
         e is ToolFailedException or IOException or UnauthorizedAccessException;
 
-    /// <returns>Null if it worked, otherwise why not.</returns>
-    internal static string? Catch(Action action)
-    {
-        try
-        {
-            action();
-            return null;
-        }
-        catch (Exception e) when (IsOfToolOrFile(e))
-        {
-            return e.Message;
-        }
-    }
-
-    /// <summary>True if the answer is yes. False if it is no, or if it cannot be read.</summary>
-    internal static bool IsTrue(Func<bool> read)
-    {
-        var isTrue = false;
-        _ = Catch(() => isTrue = read());
-        return isTrue;
-    }
+    /// <summary>The same, or the answer has the wrong form. Only code that reads a fact may expect that.</summary>
+    public static bool IsOfReading(Exception e) => IsOfToolOrFile(e) || e is FormatException;
 }
 
 /// <summary>A point in time by two clocks. Core has no clock, so callers pass this in.</summary>

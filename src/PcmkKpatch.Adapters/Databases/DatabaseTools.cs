@@ -63,7 +63,7 @@ internal sealed class DatabaseTools(string resource, Func<string, string?> param
     public IEnumerable<NodeView> AskMysql()
     {
         List<(NodeView Node, Fact<string> Status)> answers =
-            [.. replicas.Select(replica => (replica, FactReader.Try(() => AskMysql(replica))))];
+            [.. replicas.Select(replica => (replica, Fact.Try(() => AskMysql(replica))))];
         if (answers.TrueForAll(answer => answer.Status.Unknown is not null))
             throw new ToolFailedException($"on {replicas[0].Name}", null, answers[0].Status.Unknown!);
         static bool HasCaughtUp(string status) =>
@@ -148,7 +148,7 @@ internal sealed class DatabaseTools(string resource, Func<string, string?> param
 
     // If it cannot be read, the tool says whether it was needed.
     private static string[] ReadLines(string path) =>
-        FactReader.Try(() => Files.ReadText(path)).OrNull()?.ReplaceLineEndings("\n").Split('\n') ?? [];
+        Fact.Try(() => Files.ReadText(path)).OrNull()?.ReplaceLineEndings("\n").Split('\n') ?? [];
 
     private IEnumerable<NodeView> FindNamed(string lines) =>
         replicas.Where(replica => lines.Split('\n').Any(line => IsNamed(replica, line.Trim())));

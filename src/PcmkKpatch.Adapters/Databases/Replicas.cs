@@ -25,7 +25,7 @@ internal sealed class Replicas(Func<Cib> cib, Func<CibDocument> document) : IRep
         return [.. caughtUp.Select(replica => replica.Name)];
     }
 
-    public bool IsCalledBy(string program, string hook) => hook == program || FactReader.IsTrue(() =>
+    public bool IsCalledBy(string program, string hook) => hook == program || Fact.IsTrue(() =>
     {
         var text = Files.ReadText(hook);
         var name = string.Join('/', program.Split('/').TakeLast(2));

@@ -54,7 +54,7 @@ internal static class AdminProgram
     /// <param name="isForShell">A shell runs it if it names no interpreter. That is so for notify.</param>
     public static string? FindProblemInScript(string path, bool isForShell)
     {
-        if (FactReader.Try(() => ReadFirstLine(path)).OrNull() is not { } line || line is [(char)0x7f, ..])
+        if (Fact.Try(() => ReadFirstLine(path)).OrNull() is not { } line || line is [(char)0x7f, ..])
             return null;
         if (line.StartsWith("\ufeff#!", StringComparison.Ordinal) && !isForShell)
             return $"{path} has a byte order mark before its #!. Save it as UTF-8 without one";

@@ -136,7 +136,7 @@ internal static class Files
         // Every monitor reads such files, and an exception for a missing one would cost more than this question.
         if (!File.Exists(path))
             return [];
-        return FactReader.Try(() => ReadSmall(path).Split('\n')
+        return Fact.Try(() => ReadSmall(path).Split('\n')
             .Select(line => line.Split(' ', 2)).Where(words => words.Length == 2)
             .GroupBy(words => words[0], words => words[1], StringComparer.Ordinal)
             .Where(values => values.Count() == 1)

@@ -43,7 +43,7 @@ internal sealed partial class NodeProcess(string id)
     /// <summary>Its folder, its program and its open files. No file system is asked: one may hang.</summary>
     public IReadOnlyList<string> ReadOpenFiles()
     {
-        var descriptors = FactReader.Try(() => Directory.GetFileSystemEntries($"/proc/{id}/fd")).OrNull() ?? [];
+        var descriptors = Fact.Try(() => Directory.GetFileSystemEntries($"/proc/{id}/fd")).OrNull() ?? [];
         var links = descriptors.Select(path => $"fd/{Path.GetFileName(path)}");
         return [.. links.Concat(["cwd", "root", "exe"]).Select(ReadLink)];
     }

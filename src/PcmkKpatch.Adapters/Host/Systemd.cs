@@ -128,7 +128,7 @@ internal static class SystemdRun
 
     /// <summary>The probation has ended in another way. Does not throw, because the unit only sleeps.</summary>
     public static void CancelEndOfProbation() =>
-        _ = FactReader.Try(() => Tool.TryRun("systemctl", ["stop", "--no-block", ProbationUnit], s_deadline));
+        _ = Fact.Try(() => Tool.TryRun("systemctl", ["stop", "--no-block", ProbationUnit], s_deadline));
 
     /// <summary>
     /// Starts the administrator's notify program, in the environment of our tools and with these variables.

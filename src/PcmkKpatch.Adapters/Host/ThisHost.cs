@@ -55,7 +55,7 @@ internal sealed class ThisHost(Func<string> node) : IHost
     public long ReadLastAbort() => File.GetLastWriteTimeUtc(Paths.Abort).Ticks;
 
     public string? ReadWhoAborted() =>
-        FactReader.Try(() => Files.ReadSmall(Paths.Abort)).OrNull()?.Trim() is { Length: > 0 } name ? name : null;
+        Fact.Try(() => Files.ReadSmall(Paths.Abort)).OrNull()?.Trim() is { Length: > 0 } name ? name : null;
 
     public void ClearAbort() => Files.Delete(Paths.Abort);
 
@@ -86,7 +86,7 @@ internal sealed class ThisHost(Func<string> node) : IHost
 
     public bool IsClusterDelayed()
     {
-        if (_isDelayOver || !FactReader.Try(BootUnits.IsClusterDelayed).IsKnown(out var isDelayed, out _))
+        if (_isDelayOver || !Fact.Try(BootUnits.IsClusterDelayed).IsKnown(out var isDelayed, out _))
             return false;
         _isDelayOver = !isDelayed;
         return isDelayed;
@@ -115,7 +115,7 @@ internal sealed class ThisHost(Func<string> node) : IHost
 
     // Debian's service is kdump-tools.service. A start also counts while it still waits for other units.
     public bool IsKdumpStarting() =>
-        FactReader.Try(() => SystemdUnits.ReadJob("kdump*.service")).OrNull() == "start";
+        Fact.Try(() => SystemdUnits.ReadJob("kdump*.service")).OrNull() == "start";
 
     public void Reboot()
     {
@@ -159,7 +159,7 @@ internal static class Hosts
 {
     /// <summary>This node's name for messages. If the cluster does not know it, the host name.</summary>
     public static string NameOfNode(this IHost host) =>
-        FactReader.Try(() => host.Node).OrNull() ?? Environment.MachineName;
+        Fact.Try(() => host.Node).OrNull() ?? Environment.MachineName;
 }
 
 /// <summary>Free disk space, other programs that install updates, and the clock of this node.</summary>
@@ -177,12 +177,12 @@ internal static class HostReader
     public static HostView Read() => new()
     {
         Rooms = ReadRooms(),
-        Updaters = FactReader.Try(Updaters),
-        ClockIsInStep = FactReader.Try(ClockIsInStep),
+        Updaters = Fact.Try(Updaters),
+        ClockIsInStep = Fact.Try(ClockIsInStep),
     };
 
     public static IReadOnlyList<Room> ReadRooms() =>
-        [.. s_folders.Select(folder => new Room(folder, FactReader.Try(() => FreeSpace(folder))))];
+        [.. s_folders.Select(folder => new Room(folder, Fact.Try(() => FreeSpace(folder))))];
 
     /// <summary>
     /// Another process has locked one of these files for writing, as package managers do. Any user may lock them for
@@ -204,7 +204,7 @@ internal static class HostReader
     /// line break.
     /// </summary>
     public static bool IsHeldByProcess(params string[] files) => Array.Exists(files, file =>
-        FactReader.Try(() => Files.ReadSmall(file)).IsKnown(out var text, out _)
+        Fact.Try(() => Files.ReadSmall(file)).IsKnown(out var text, out _)
         && int.TryParse(text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out var process)
         && Directory.Exists($"/proc/{process}"));
 
@@ -218,7 +218,7 @@ internal static class HostReader
         string[] arguments =
             ["get-property", Logind, "/org/freedesktop/login1", $"{Logind}.Manager", "BlockInhibited"];
         // If logind does not answer, systemctl reboots without it, and no lock counts.
-        var locked = FactReader.Try(() => Tool.Run("busctl", arguments, s_deadline)).OrNull() ?? "";
+        var locked = Fact.Try(() => Tool.Run("busctl", arguments, s_deadline)).OrNull() ?? "";
         return locked.Contains("shutdown", StringComparison.Ordinal);
     }
 

@@ -145,7 +145,7 @@ internal static class Tool
         while (Task.WaitAny([running], s_betweenQuestions) < 0)
         {
             // If the question fails, the tool continues.
-            if (!FactReader.IsTrue(mustEnd))
+            if (!Fact.IsTrue(mustEnd))
                 continue;
             clock.Cancel();
             return true;
@@ -210,35 +210,4 @@ internal static class BackgroundQuery
         Task.Factory.StartNew(query, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     public static T Await<T>(this Task<T> query) => query.GetAwaiter().GetResult();
-}
-
-internal static class FactReader
-{
-    /// <summary>Reads a fact that may be unavailable. Then the reason is kept instead.</summary>
-    public static Fact<T> Try<T>(Func<T> read)
-    {
-        try
-        {
-            return Fact.Known(read());
-        }
-        catch (Exception e)
-            when (e is ToolFailedException or IOException or UnauthorizedAccessException or FormatException)
-        {
-            return Fact.Unknown<T>(e.Message);
-        }
-    }
-
-    /// <summary>True if the answer is yes. False if it is no, or if it cannot be read.</summary>
-    public static bool IsTrue(Func<bool> read) => Try(read).IsKnown(out var isTrue, out _) && isTrue;
-}
-
-/// <summary>Makes a change that may fail.</summary>
-internal static class Attempt
-{
-    /// <returns>Null if it worked, otherwise why not.</returns>
-    public static string? Run(Action change) => FactReader.Try(() =>
-    {
-        change();
-        return true;
-    }).Unknown;
 }

@@ -115,7 +115,7 @@ internal sealed class BootFolder : IBootStore
     public string? Enable(PatchModule module) => Attempt.Run(() =>
     {
         // That service still loads the patch after pcmk-kpatch was removed. If it stays disabled, our unit does it.
-        _ = FactReader.Try(() => Tool.TryRun("systemctl", ["enable", Service], s_deadline));
+        _ = Fact.Try(() => Tool.TryRun("systemctl", ["enable", Service], s_deadline));
         RootOnly.CreateFolder(Paths.State);
         RootOnly.CreateFolder(Paths.Persisted);
         Posix.SyncFolder(Paths.State);

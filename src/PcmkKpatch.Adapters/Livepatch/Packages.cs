@@ -85,13 +85,12 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
                 return $"it would no longer be installed alone: {others}";
             // Until here, dnf and rpm have only read, but they are not killed either. On RHEL 8, that can damage the
             // database of packages: https://github.com/NethServer/dev/issues/5440.
-            if (mustEnd is not null && FactReader.IsTrue(mustEnd))
+            if (mustEnd is not null && Fact.IsTrue(mustEnd))
                 return "this node must return to service first";
             Dnf.InstallPatch(file);
             return Rpm.IsInstalled(id.Package) ? null : "dnf says that it is installed, but rpm says that it is not";
         }
-        catch (Exception e)
-            when (e is ToolFailedException or IOException or UnauthorizedAccessException or FormatException)
+        catch (Exception e) when (Failures.IsOfReading(e))
         {
             return e.Message;
         }
@@ -121,7 +120,7 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
             var answer = Ask(DnfView.WithoutExclusions, dnf => ReadOffer(dnf, release, wanted, before));
             return answer with { Answered = uptime() };
         }
-        catch (Exception e) when (Failures.IsOfToolOrFile(e) || e is FormatException)
+        catch (Exception e) when (Failures.IsOfReading(e))
         {
             log.NoPackageNews(e.Message);
             // The old answer stays valid, because a downloaded package needs no repository.

@@ -119,5 +119,5 @@ internal static class TaskStates
     }
 
     // A task that is ending (ESRCH) or that we may not see has no text.
-    private static string? Text(string file) => FactReader.Try(() => SysFile.LineIfThere(file)).OrNull();
+    private static string? Text(string file) => Fact.Try(() => SysFile.LineIfThere(file)).OrNull();
 }

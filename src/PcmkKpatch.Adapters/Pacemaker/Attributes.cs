@@ -41,7 +41,7 @@ internal static class NodeAttributes
 
     /// <summary>The private attribute of each node. Empty if attrd does not answer.</summary>
     public static IReadOnlyDictionary<string, string> ReadPrivate(string name) =>
-        FactReader.Try(() => Read(name)).OrNull() ?? new Dictionary<string, string>();
+        Fact.Try(() => Read(name)).OrNull() ?? new Dictionary<string, string>();
 
     /// <summary>
     /// The value that each node has published under that name, read from attrd. Unlike crm_mon, this is as fast in a

@@ -153,7 +153,7 @@ internal static partial class Versions
     }
 
     // "Pacemaker 2.1.5"; "Corosync Cluster Engine, version '3.1.7'".
-    private static string? VersionOf(string tool, string option) => FactReader.Try(() =>
+    private static string? VersionOf(string tool, string option) => Fact.Try(() =>
     {
         var firstLine = Tool.Run(tool, [option], s_deadline).Split('\n')[0];
         return Version().Match(firstLine) is { Success: true } found ? found.Value : null;

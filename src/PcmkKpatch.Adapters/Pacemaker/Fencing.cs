@@ -166,7 +166,7 @@ internal static class FenceConfig
     /// <summary>How long one attempt to fence that node may take, or why this is unknown.</summary>
     public static Fact<TimeSpan> LongestFence(Func<Cib> read, string node)
     {
-        if (!FactReader.Try(read).IsKnown(out var cib, out var unknown))
+        if (!Fact.Try(read).IsKnown(out var cib, out var unknown))
             return Fact.Unknown<TimeSpan>(unknown);
         var able = cib.Primitives
             .Where(resource => resource.Agent.StartsWith("stonith:", StringComparison.Ordinal))

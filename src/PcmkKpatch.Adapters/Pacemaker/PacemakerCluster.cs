@@ -310,7 +310,7 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
 
     public LossTimes LossTimes(string node) => new()
     {
-        DetectionTime = FactReader.Try(CorosyncTimes.Noticed),
+        DetectionTime = Fact.Try(CorosyncTimes.Noticed),
         FencingTime = FenceConfig.LongestFence(() => _cib.Value, node),
     };
 

@@ -34,7 +34,7 @@ internal sealed class Trials : ITrials
         Files.Write(Paths.Trial, JsonSerializer.Serialize(notes, Records.Default.TrialNotes));
 
     public bool? Monitor(ResourceView resource, TimeSpan limit) =>
-        FactReader.Try(() => MonitorByHand.Run(resource, limit)).IsKnown(out var runs, out _) ? runs : null;
+        Fact.Try(() => MonitorByHand.Run(resource, limit)).IsKnown(out var runs, out _) ? runs : null;
 
     // The scheduler adds up all attributes of this form, whatever their operation: pe_get_failcount() in
     // lib/pengine/failcounts.c. They are no setting, and are gone when their node leaves the cluster.

@@ -43,7 +43,7 @@ internal static class Dnf
 
     public static string DescribeLock(int process)
     {
-        var name = FactReader.Try(() => File.ReadAllText($"/proc/{process}/comm").Trim()).OrNull();
+        var name = Fact.Try(() => File.ReadAllText($"/proc/{process}/comm").Trim()).OrNull();
         return $"locked by {name ?? "another program"} (process {process})";
     }
 

@@ -151,7 +151,7 @@ internal sealed class DnfSession : IDisposable
             if (failure.LockedBy is not { } process)
                 throw new ToolFailedException("dnf", null, InOneLine(failure.Error));
             // A process that has ended has no command line.
-            var holder = FactReader.Try(() => File.ReadAllText($"/proc/{process}/cmdline")).OrNull()?.Split('\0');
+            var holder = Fact.Try(() => File.ReadAllText($"/proc/{process}/cmdline")).OrNull()?.Split('\0');
             if (tries == MostTries || (holder is [{ Length: > 0 }, ..] && !holder.Contains(CacheOnly)))
                 throw new ToolFailedException("dnf", null, Dnf.DescribeLock(process));
             _dialog.Dispose();

@@ -54,5 +54,5 @@ internal static class PatchChangelog
 
     // Returns null if rpm fails. The report is useful without it.
     private static string? Query(params string[] package) =>
-        FactReader.Try(() => Tool.Run("rpm", ["-q", "--changelog", .. package], s_deadline)).OrNull();
+        Fact.Try(() => Tool.Run("rpm", ["-q", "--changelog", .. package], s_deadline)).OrNull();
 }

@@ -15,11 +15,11 @@ internal static class Rpm
 
     /// <summary>Why rpm does not manage this node. Null if it does. To list all packages takes much longer.</summary>
     public static string? FindWhyUnused() =>
-        FactReader.Try(() => Query(["rpm"])).Unknown is null ? null : FactReader.Try(ReadInstalled).Unknown;
+        Fact.Try(() => Query(["rpm"])).Unknown is null ? null : Fact.Try(ReadInstalled).Unknown;
 
     /// <summary>The package that has installed this file, in its exact version. Null if none has.</summary>
     public static string? FindOwner(string path) =>
-        FactReader.Try(() => Query(["--file", path])).OrNull() is [var owner] ? PackageId.Of(owner).ToString() : null;
+        Fact.Try(() => Query(["--file", path])).OrNull() is [var owner] ? PackageId.Of(owner).ToString() : null;
 
     /// <summary>Exactly this version is installed.</summary>
     public static bool IsInstalled(InstalledPackage package) => Query(["--all", package.Name]).Contains(package);

@@ -27,7 +27,7 @@ internal sealed class BootLoader : IBootLoader
 
     private static bool HasGrubby => Tool.Find("grubby") is not null;
 
-    public Fact<string> ReadNextKernel() => FactReader.Try(() =>
+    public Fact<string> ReadNextKernel() => Fact.Try(() =>
     {
         var variables = ReadVariables();
         var once = variables.GetValueOrDefault(GrubVariables.Next, "");

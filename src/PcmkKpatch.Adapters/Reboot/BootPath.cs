@@ -16,10 +16,10 @@ internal static class BootPath
     public static ClusterStart Read(IReadOnlyList<ManagedItem> managed)
     {
         var loader = new BootLoader();
-        var config = FactReader.Try(BootLoader.CheckConfigs);
-        var entry = FactReader.Try(() => Require(config) is null ? loader.ReadNextEntry() : null);
+        var config = Fact.Try(BootLoader.CheckConfigs);
+        var entry = Fact.Try(() => Require(config) is null ? loader.ReadNextEntry() : null);
         var arguments = entry.OrNull()?.Arguments ?? [];
-        var units = FactReader.Try(() => new BootUnits(LoaderChecks.FindValue(arguments, "systemd.unit")));
+        var units = Fact.Try(() => new BootUnits(LoaderChecks.FindValue(arguments, "systemd.unit")));
         var storage = new ManagedStorage(managed);
         bool Starts(string unit) => SystemdUnits.Read(unit).Enabled || Require(units).Starts(unit);
         bool IsLost(string unit) => SystemdUnits.MayRun(unit) && !Starts(unit);
@@ -33,24 +33,24 @@ internal static class BootPath
         ];
         List<string> own = [.. managed.Where(item => item.Kind == ManagedKind.Unit).Select(item => item.Name)];
         return new(
-            FactReader.Try(() => Starts(BootUnits.Pacemaker)),
-            FactReader.Try(PacemakerSettings.ReadStartState),
-            FactReader.Try(() => IsLost(Sbd.Unit)),
-            FactReader.Try(() => SystemdUnits.FindEnabled(own)))
+            Fact.Try(() => Starts(BootUnits.Pacemaker)),
+            Fact.Try(PacemakerSettings.ReadStartState),
+            Fact.Try(() => IsLost(Sbd.Unit)),
+            Fact.Try(() => SystemdUnits.FindEnabled(own)))
         {
             Steps = [.. steps.Select(Try)],
             IncompleteKernel = entry.OrNull()?.Release is { } next && loader.CheckFiles(next) is { } problem
                 ? new(next, problem)
                 : null,
             Delay = units.OrNull()?.ClusterDelay ?? TimeSpan.Zero,
-            LosesQuorumDevice = FactReader.Try(() => IsLost(QuorumDevice)),
-            SbdDelay = FactReader.Try(() => Sbd.ReadDelay(Starts)),
-            MissingModules = FactReader.Try(new KernelModules().FindMissingAtNextBoot),
+            LosesQuorumDevice = Fact.Try(() => IsLost(QuorumDevice)),
+            SbdDelay = Fact.Try(() => Sbd.ReadDelay(Starts)),
+            MissingModules = Fact.Try(new KernelModules().FindMissingAtNextBoot),
         };
     }
 
     private static Fact<IReadOnlyList<BootObstacle>> Try(Func<IEnumerable<BootObstacle>> step) =>
-        FactReader.Try<IReadOnlyList<BootObstacle>>(() => [.. step().Distinct()]);
+        Fact.Try<IReadOnlyList<BootObstacle>>(() => [.. step().Distinct()]);
 
     private static T Require<T>(Fact<T> fact) =>
         fact.IsKnown(out var value, out var unknown) ? value : throw new FormatException(unknown);

@@ -36,9 +36,9 @@ internal static class RebootReader
     public static RebootView Read(KernelView running, Fact<KernelOffers?> offers, bool isPatchDue)
     {
         static Fact<T> ReadIf<T>(bool isNeeded, Func<T> read) =>
-            isNeeded ? FactReader.Try(read) : Fact.Unknown<T>(NotRead);
+            isNeeded ? Fact.Try(read) : Fact.Unknown<T>(NotRead);
         var release = running.Release;
-        var newer = FactReader.Try(() => KernelUpdateChecks.FindNewer(release, InstalledKernels.Read()));
+        var newer = Fact.Try(() => KernelUpdateChecks.FindNewer(release, InstalledKernels.Read()));
         var named = (offers.OrNull()?.Advisories ?? []).Select(advisory => advisory.Kernel).ToList();
         var installed = newer.OrNull();
         var hasFixes = installed is not null || KernelUpdateChecks.FindNewer(release, named) is not null;
@@ -51,7 +51,7 @@ internal static class RebootReader
             Offers = offers,
             OfRunning = ReadIf(hasFixes, () => Changelogs.ReadKernel(release)),
             OfNewer = ReadIf(needsChangelog, () => Changelogs.ReadKernel(installed!)),
-            OfPatches = FactReader.Try(() => Changelogs.ReadPatches(running)),
+            OfPatches = Fact.Try(() => Changelogs.ReadPatches(running)),
             IsPatchDue = isPatchDue,
             EndOfLife = SupportFile.ReadEndOfLife(),
             Severities = SupportFile.ReadSeverities(),

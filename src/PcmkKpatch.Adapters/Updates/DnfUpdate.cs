@@ -56,7 +56,7 @@ internal sealed class DnfUpdate
     {
         if (Dnf.Tools.FirstOrDefault(tool => Tool.Find(tool) is null) is { } missing)
             return $"{missing} is not installed";
-        return (Rpm.FindWhyUnused() ?? FactReader.Try(DnfSession.FindInterpreter).Unknown) is { } why
+        return (Rpm.FindWhyUnused() ?? Fact.Try(DnfSession.FindInterpreter).Unknown) is { } why
             ? $"dnf 4 does not manage its packages: {why}"
             : Dnf.FindWhyReadOnly();
     }

@@ -89,7 +89,7 @@ internal static class TransactionScript
         if (!int.TryParse(text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out var code)
             || code is > 128 and <= 128 + 64)
             return new(TransactionState.Interrupted);
-        if (!FactReader.Try(() => FindErrors(log, code)).IsKnown(out var errors, out var unknown))
+        if (!Fact.Try(() => FindErrors(log, code)).IsKnown(out var errors, out var unknown))
             throw new ToolFailedException(log, null, unknown);
         if (errors.Count == 0 && code == 0)
             return new(TransactionState.Ended);

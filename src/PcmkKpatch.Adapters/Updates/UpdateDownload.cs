@@ -10,7 +10,7 @@ internal sealed class UpdateDownload(string node, Approval? approved = null)
     /// <param name="running">The running kernel.</param>
     /// <param name="withPatch">Also the package with the live patch.</param>
     public PreparedUpdate Prepare(UpdateRequest request, KernelView running, bool withPatch) =>
-        FactReader.Try(() => Download(request, running, withPatch)).IsKnown(out var prepared, out var problem)
+        Fact.Try(() => Download(request, running, withPatch)).IsKnown(out var prepared, out var problem)
             ? prepared
             : new PreparedUpdate(request.Id) { Problem = problem };
 

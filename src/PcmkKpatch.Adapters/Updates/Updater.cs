@@ -33,14 +33,14 @@ internal sealed class Updater : IUpdater
 
     public IReadOnlyList<InstalledPackage> ReadInstalled() => Rpm.ReadInstalled();
 
-    public Fact<IReadOnlyList<PackageChange>> Test(PreparedUpdate prepared) => FactReader.Try(() =>
+    public Fact<IReadOnlyList<PackageChange>> Test(PreparedUpdate prepared) => Fact.Try(() =>
     {
         DownloadFolder.Complete(prepared);
         return DownloadFolder.Test(prepared.ListArriving());
     });
 
     public Fact<string?> RateKernel(string release, PreparedUpdate prepared, KernelView running, string node) =>
-        FactReader.Try(() =>
+        Fact.Try(() =>
         {
             using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
             return new DnfUpdate(dnf, node, running, withPatch: true).FindWhyNot(release, prepared);

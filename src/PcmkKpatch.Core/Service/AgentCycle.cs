@@ -55,7 +55,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
     /// <summary>A node that joins the cluster is probed, even if it is in standby. Its attributes are gone.</summary>
     public void ProbeStopped()
     {
-        var failure = Failures.Catch(() =>
+        var failure = Attempt.Run(() =>
         {
             publisher.Forget();
             CrashRecords.Update(quarantines, node.Host, node.Now);
@@ -108,7 +108,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
     public void CleanUp(Token? token)
     {
         if (token is not { State: TokenState.Held } && node.WasDegraded
-            && Failures.Catch(node.StartCleanup) is { } failure)
+            && Attempt.Run(node.StartCleanup) is { } failure)
             node.Warn($"the failed actions of the agent were not cleaned up: {failure}");
     }
 

@@ -27,10 +27,10 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
     {
         // You may have allowed a patch on another node since.
         _publishing.PublishQuarantines();
-        if (Failures.Catch(ReportPatchNotRestored) is { } failure)
+        if (Attempt.Run(ReportPatchNotRestored) is { } failure)
             worker.Log.NotPublished(failure);
         // At boot, the cluster may not run yet. Then the agent's start brings another worker.
-        _ = Failures.Catch(() => new Halts(ports.Halts).PublishAgain(ports.Journal.ReadLast()));
+        _ = Attempt.Run(() => new Halts(ports.Halts).PublishAgain(ports.Journal.ReadLast()));
     }
 
     /// <returns>How long to wait before the next call. Null if the process ends.</returns>
@@ -74,9 +74,9 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
     public void Stop()
     {
         // If this fails, the next boot takes the shutdown for a crash.
-        if (Failures.IsTrue(_process.IsShuttingDown))
-            _ = Failures.Catch(_process.NoteShutdown);
-        NeedsRestart = !Failures.IsTrue(MayStayStopped);
+        if (Fact.IsTrue(_process.IsShuttingDown))
+            _ = Attempt.Run(_process.NoteShutdown);
+        NeedsRestart = !Fact.IsTrue(MayStayStopped);
     }
 
     /// <summary>An error in this program ends the process, and systemd starts it again and again.</summary>
@@ -154,7 +154,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
 
     // You stopped the cluster on this node while the worker waited for its turn. The agent starts the next worker.
     private bool IsWaitingWithoutCluster() =>
-        Failures.IsTrue(() => ports.Journal.Read().Run is { Phase: Phase.Acquire } && !_process.MayClusterRun());
+        Fact.IsTrue(() => ports.Journal.Read().Run is { Phase: Phase.Acquire } && !_process.MayClusterRun());
 
     // The last step is done. But the cluster is busy when it has just started the agent, and the other nodes do not
     // know this one yet. And systemd may have been too slow for the last notices.
@@ -171,7 +171,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
     // While this worker was publishing, the agent did not start another one. Our standby may have come back since
     // then, or you have tried the agent by hand.
     private bool IsNeededAgain() =>
-        Failures.IsTrue(() => _process.LastStart != _lastStart || ports.Cluster.ReadStandby().IsOurs);
+        Fact.IsTrue(() => _process.LastStart != _lastStart || ports.Cluster.ReadStandby().IsOurs);
 
     private void ReportPatchNotRestored()
     {

@@ -52,7 +52,7 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
 
     private void Try(Action publish)
     {
-        if (Failures.Catch(publish) is { } failure)
+        if (Attempt.Run(publish) is { } failure)
             worker.Log.NotPublished(failure);
     }
 

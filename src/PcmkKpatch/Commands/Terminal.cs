@@ -123,7 +123,7 @@ internal static class OperatorAction
             Terminal.Warn($"notify: {failure.Why}");
     }
 
-    private static bool IsIdle() => FactReader.IsTrue(PacemakerCluster.IsIdle);
+    private static bool IsIdle() => Fact.IsTrue(PacemakerCluster.IsIdle);
 }
 
 /// <summary>

@@ -28,7 +28,7 @@ internal sealed record KnownRuns
 
     /// <summary>Reads what the update with that id has changed on this node. Null if its record is gone.</summary>
     public Func<string, PreparedUpdate?> ReadUpdate { get; init; } =
-        id => FactReader.Try(() => new UpdateFolder(Paths.Updates).Read(id)).OrNull();
+        id => Fact.Try(() => new UpdateFolder(Paths.Updates).Read(id)).OrNull();
 
     /// <summary>What else you should know.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
@@ -40,7 +40,7 @@ internal sealed record KnownRuns
     {
         var notes = new List<string>();
         var own = ReadOwnRuns(notes, now);
-        var local = FactReader.Try(() => host.Node).OrNull() ?? own.LastOrDefault()?.Node;
+        var local = Fact.Try(() => host.Node).OrNull() ?? own.LastOrDefault()?.Node;
         CibAdmin.Ours ours;
         CrmMon cluster;
         try
@@ -94,7 +94,7 @@ internal sealed record KnownRuns
         var node = cluster.Nodes.FirstOrDefault(node => node.Name == token?.Node);
         if (token is null || PastRun.Of(token, node, now) is not { } run)
             return [];
-        if (FactReader.Try(readNewest).OrNull() is not { } patch || patch.BuildId != run.Summary.Build)
+        if (Fact.Try(readNewest).OrNull() is not { } patch || patch.BuildId != run.Summary.Build)
             return [run];
         return [run with { Summary = run.Summary with { Patch = patch.Name, Kernel = patch.Release } }];
     }

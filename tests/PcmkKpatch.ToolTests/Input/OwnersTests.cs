@@ -159,7 +159,7 @@ public sealed class OwnersTests
 
         var expected = Run("bash", ["-c", Each, "bash", .. scripts]).Split('\0');
 
-        var read = scripts.Select(script => FactReader.Try(() => new ShellFile(script).Find("A")).OrNull()).ToList();
+        var read = scripts.Select(script => Fact.Try(() => new ShellFile(script).Find("A")).OrNull()).ToList();
         Assert.That(scripts.Where((_, at) => read[at] is not null && read[at] != expected[at]), Is.Empty);
         Assert.That(read.Count(value => value is null), Is.LessThan(scripts.Count / 10));
     }

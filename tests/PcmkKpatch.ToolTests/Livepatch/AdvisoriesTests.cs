@@ -164,7 +164,7 @@ internal sealed class AdvisoriesTests
             Release = Rpms.Kernel,
             Patches = [new LivePatch(patch, Enabled: true, InTransition: false, BuildId: null)],
         };
-        var offers = FactReader.Try(() => PackageNode.ReadCache()?.Offers);
+        var offers = Fact.Try(() => PackageNode.ReadCache()?.Offers);
         return RebootNeed.Check(RebootReader.Read(running, offers, isPatchDue: false), Today);
     }
 }

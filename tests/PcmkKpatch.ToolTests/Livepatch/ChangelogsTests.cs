@@ -91,7 +91,7 @@ internal sealed class ChangelogsTests
             Modules = new HashSet<string>(),
             Taint = 0,
         };
-        var offers = FactReader.Try(() => PackageNode.ReadCache()?.Offers);
+        var offers = Fact.Try(() => PackageNode.ReadCache()?.Offers);
         return RebootNeed.Check(RebootReader.Read(running, offers, isPatchDue: false), s_today);
     }
 }

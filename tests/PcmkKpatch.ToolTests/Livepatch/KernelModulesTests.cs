@@ -25,7 +25,7 @@ internal sealed class KernelModulesTests
 
         Write(root, "proc/modules", Loaded);
         Assert.That(modules.FindMissing("1"), Is.Null, "it is running");
-        Assert.That(FactReader.Try(() => modules.FindMissing("2")).Unknown, Does.Contain("modules.dep"));
+        Assert.That(Fact.Try(() => modules.FindMissing("2")).Unknown, Does.Contain("modules.dep"));
 
         Write(root, "lib/modules/2/modules.builtin", "kernel/fs/xfs/xfs.ko\n");
         Write(

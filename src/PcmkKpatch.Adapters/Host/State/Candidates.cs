@@ -51,7 +51,7 @@ internal sealed class Candidates(string root = Paths.Candidates) : ICandidates
     public PatchModule? FindInstalled(string build, string release) => new PatchCopies().FindInstalled(build, release);
 
     private static Fact<Approval> ReadFile(string path) =>
-        FactReader.Try(() => Files.ReadText(path)).IsKnown(out var text, out var why)
+        Fact.Try(() => Files.ReadText(path)).IsKnown(out var text, out var why)
             ? ApprovalReader.Read(text)
             : Fact.Unknown<Approval>(why);
 
@@ -95,7 +95,7 @@ internal sealed class Candidates(string root = Paths.Candidates) : ICandidates
         ? Path.Combine(root, id)
         : throw new ToolFailedException(root, null, "a patch without a build id cannot wait for min_age");
 
-    private T Guard<T>(Func<T> use) => FactReader.Try(use).IsKnown(out var result, out var why)
+    private T Guard<T>(Func<T> use) => Fact.Try(use).IsKnown(out var result, out var why)
         ? result
         : throw new ToolFailedException(root, null, why);
 }

@@ -14,7 +14,7 @@ internal static class FirstSeenFile
     /// <returns>
     /// Null if the file cannot be read or written, for example on a full disk. Publish everything else anyway.
     /// </returns>
-    public static FirstSeen? Update(Func<FirstSeen, FirstSeen> see) => FactReader.Try(() =>
+    public static FirstSeen? Update(Func<FirstSeen, FirstSeen> see) => Fact.Try(() =>
     {
         var before = Read();
         var after = see(before);

@@ -87,7 +87,7 @@ internal static class Heartbeat
 
     private static int? ReadProcess()
     {
-        var text = FactReader.Try(() => Files.ReadSmall(Paths.Lock)).OrNull();
+        var text = Fact.Try(() => Files.ReadSmall(Paths.Lock)).OrNull();
         return int.TryParse(text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out var id)
             ? id : null;
     }

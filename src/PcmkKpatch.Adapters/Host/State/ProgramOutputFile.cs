@@ -29,7 +29,7 @@ internal static class ProgramOutputFile
     /// <inheritdoc cref="ProgramOutputs.AddTo"/>
     public static Notice AddTo(Notice notice) => Outputs.AddTo(notice, ReadLast);
 
-    private static Run? ReadLast() => FactReader.Try(() => JournalFile.OfThisNode.ReadLast()!).OrNull();
+    private static Run? ReadLast() => Fact.Try(() => JournalFile.OfThisNode.ReadLast()!).OrNull();
 
     private static Dictionary<string, string> Read() => new(s_notWritten ?? Files.ReadPairs(Paths.Output));
 

@@ -40,7 +40,7 @@ internal static class SummaryFolder
         var paths = Directory.Exists(Paths.Summaries) ? Directory.GetFiles(Paths.Summaries, $"*{Extension}") : [];
         foreach (var path in paths)
         {
-            if (FactReader.Try(() => NodeSummaries.Parse(Files.ReadText(path))).OrNull() is { } copy)
+            if (Fact.Try(() => NodeSummaries.Parse(Files.ReadText(path))).OrNull() is { } copy)
                 copies.Add(copy);
             else
                 leftOut(path);

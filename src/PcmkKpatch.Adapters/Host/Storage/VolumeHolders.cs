@@ -19,7 +19,7 @@ internal sealed class VolumeHolders(IReadOnlyList<ManagedItem> items, string hos
 
     /// <exception cref="ToolFailedException">That cannot be determined.</exception>
     public IReadOnlyList<VolumeHolder> Read() =>
-        FactReader.Try(Find).IsKnown(out var holders, out var unknown)
+        Fact.Try(Find).IsKnown(out var holders, out var unknown)
             ? holders
             : throw new ToolFailedException("/proc", null, unknown);
 

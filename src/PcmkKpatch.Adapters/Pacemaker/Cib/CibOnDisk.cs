@@ -48,10 +48,10 @@ internal static class CibOnDisk
         : null;
 
     /// <summary>The value of the nvpair with that id. Null if it is missing or unreadable.</summary>
-    public static string? ReadValue(string id) => FactReader.Try(() => ValueIn(ReadStart(), id)).OrNull();
+    public static string? ReadValue(string id) => Fact.Try(() => ValueIn(ReadStart(), id)).OrNull();
 
     /// <summary>The values of all nvpairs whose ids begin like that. Empty if the file is unreadable.</summary>
-    public static IReadOnlyList<string> ReadValues(string prefix, string file = Path) => FactReader.Try(() =>
+    public static IReadOnlyList<string> ReadValues(string prefix, string file = Path) => Fact.Try(() =>
     {
         var (values, tag) = (new List<string>(), Encoding.UTF8.GetBytes($"<nvpair id=\"{prefix}"));
         for (var rest = ReadStart(file); rest.IndexOf(tag) is >= 0 and var at; rest = rest[(at + 1)..])
@@ -65,7 +65,7 @@ internal static class CibOnDisk
 
     /// <summary>The last 100 versions of the file: see cib_file_backup() in lib/cib/cib_file.c.</summary>
     public static string[] ListBackups() =>
-        FactReader.Try(() => Directory.GetFiles(Folder, "cib-*.raw")).OrNull() ?? [];
+        Fact.Try(() => Directory.GetFiles(Folder, "cib-*.raw")).OrNull() ?? [];
 
     /// <summary>
     /// True if Pacemaker has stopped writing the file. After one failed write, for example to a full disk, it does not

@@ -82,7 +82,7 @@ internal sealed class Simulation : IDisposable
         }
 
         Dictionary<string, Forecast> CompleteAll() => drains
-            .Select(first => FactReader.Try(() => Complete(first)).OrNull()).TakeWhile(whole => whole is not null)
+            .Select(first => Fact.Try(() => Complete(first)).OrNull()).TakeWhile(whole => whole is not null)
             .ToDictionary(whole => whole!.Node, whole => whole!, StringComparer.Ordinal);
         // In a large cluster, only one simulation runs at a time.
         var isLarge = _cib.Value.Text.Length > LargestAtOnce;

@@ -23,7 +23,7 @@ public sealed class Halts(IHalts halts)
     internal void Remember(Token? token)
     {
         if (token is { State: TokenState.Halted })
-            _ = Failures.Catch(() => halts.Publish(new Halt(token.Node, token.Run)));
+            _ = Attempt.Run(() => halts.Publish(new Halt(token.Node, token.Run)));
     }
 
     /// <summary>

@@ -65,7 +65,7 @@ public sealed class PatchKeeper(NodePorts ports)
     public IReadOnlyList<string> LoadPersisted(Action<TimeSpan> sleep)
     {
         List<string> done = [];
-        var failure = Failures.Catch(() =>
+        var failure = Attempt.Run(() =>
         {
             var kernel = ports.Kernel.Read();
             if (kernel.Patches.Count > 0 || ports.Probation.Read() is not null)

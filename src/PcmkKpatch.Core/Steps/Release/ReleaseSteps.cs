@@ -79,7 +79,7 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
     {
         var hasHalted = token is { State: TokenState.Halted } && !run.Verdict.IsSuccess();
         if (hasHalted || Ports.Journal.ReadLast() is { HasHalted: true })
-            _ = Failures.Catch(() => Ports.Halts.Publish(hasHalted ? new Halt(run.Node, run.Id) : null));
+            _ = Attempt.Run(() => Ports.Halts.Publish(hasHalted ? new Halt(run.Node, run.Id) : null));
         return run with { HasHalted = hasHalted };
     }
 

@@ -63,7 +63,7 @@ internal static class ApproveCommand
 
     // Debian may have rpm, but with an empty database.
     private static bool HasRpm => Tool.Find("rpm") is not null
-        && (Tool.Find("dpkg") is null || FactReader.Try(Rpm.ReadInstalled).Unknown is null);
+        && (Tool.Find("dpkg") is null || Fact.Try(Rpm.ReadInstalled).Unknown is null);
 
     // "release" does not know the name of the patch that it quarantines.
     private static ApprovedPatch ToRejected(Quarantine bad) =>

@@ -61,7 +61,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
     public static IReadOnlyList<Issue> FindWarnings(NodePorts ports, PacemakerForecast snapshot, PlanReport plan)
     {
         var view = plan.View!;
-        var ofCluster = CheckCluster(ports, FactReader.Try(snapshot.Config), view);
+        var ofCluster = CheckCluster(ports, Fact.Try(snapshot.Config), view);
         var published = Flatten(NodePlanner.ReadFindings(view, withThisNode: true));
         var all = Join([.. ofCluster, .. plan.FindAll(GateLevel.Warn), .. published], view);
         return [.. all.Where(issue => issue.Severity != Severity.Note)];
@@ -69,8 +69,8 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
 
     private CheckReport Report()
     {
-        var view = FactReader.Try(() => ports.Cluster.Read()).OrNull();
-        var config = FactReader.Try(snapshot.Config);
+        var view = Fact.Try(() => ports.Cluster.Read()).OrNull();
+        var config = Fact.Try(snapshot.Config);
         var policy = PolicyOf(config);
         var others = view is null ? [] : NodePlanner.ReadFindings(view);
         var ofPlan = CheckPlan();
@@ -91,10 +91,10 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
             .. ClusterSetupChecks.Check(new ClusterDesign
             {
                 Config = config,
-                Votes = FactReader.Try(ports.Forecast.Votes),
-                TokenTimeout = FactReader.Try(CorosyncTimes.TokenTimeout),
+                Votes = Fact.Try(ports.Forecast.Votes),
+                TokenTimeout = Fact.Try(CorosyncTimes.TokenTimeout),
                 Watchdog = ports.Setup.ReadWatchdog(),
-                SbdDisks = FactReader.Try(Sbd.ReadSettings).OrNull()?.Disks ?? [],
+                SbdDisks = Fact.Try(Sbd.ReadSettings).OrNull()?.Disks ?? [],
                 Cluster = view,
             }),
             .. known is null ? [] : StorageSetupChecks.Check(known),
@@ -152,7 +152,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
     private List<Finding> CheckPlan()
     {
         var command = new PlanCommand(ports, snapshot, PlanPurpose.Check, progress);
-        return FactReader.Try(() => command.Report(asked: null)).IsKnown(out var plan, out var unknown)
+        return Fact.Try(() => command.Report(asked: null)).IsKnown(out var plan, out var unknown)
             ? [.. plan.FindAll(GateLevel.Refuse), .. plan.FindAll(GateLevel.Warn)]
             : [new Finding(Catalogue.PlanFailed.With(unknown))];
     }
@@ -160,5 +160,5 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
     // From the CIB, otherwise as the agent was started here, otherwise the defaults. The findings say which of them is
     // unknown.
     private Policy PolicyOf(Fact<ClusterConfig> config) =>
-        config.OrNull()?.Policy.OrNull() ?? FactReader.Try(ports.Host.ReadPolicy).OrNull() ?? Parameters.Defaults;
+        config.OrNull()?.Policy.OrNull() ?? Fact.Try(ports.Host.ReadPolicy).OrNull() ?? Parameters.Defaults;
 }

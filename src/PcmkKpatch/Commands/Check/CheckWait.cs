@@ -13,7 +13,7 @@ internal static class CheckWait
     public static TimeSpan Pause => TimeSpan.FromSeconds(1);
 
     /// <summary>The nodes that are about to publish. Empty if there are none, or the cluster does not answer.</summary>
-    public static List<string> FindAwaited(ICluster cluster, PacemakerForecast snapshot) => FactReader.Try(() =>
+    public static List<string> FindAwaited(ICluster cluster, PacemakerForecast snapshot) => Fact.Try(() =>
     {
         var (config, view) = (snapshot.Config(), cluster.Read());
         var findings = NodePlanner.ReadFindings(view);
@@ -29,5 +29,5 @@ internal static class CheckWait
 
     /// <summary>The agent has begun there so recently that its next monitor may publish more.</summary>
     public static bool IsNew(string node) =>
-        FactReader.IsTrue(() => AgentHistory.HasBegunAfter(node, DateTimeOffset.UtcNow - s_timeToPublish));
+        Fact.IsTrue(() => AgentHistory.HasBegunAfter(node, DateTimeOffset.UtcNow - s_timeToPublish));
 }

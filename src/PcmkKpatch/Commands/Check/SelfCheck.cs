@@ -12,7 +12,7 @@ internal static class SelfCheck
 
     /// <summary>Has dnf's metadata read while this process does something else.</summary>
     public static void LoadMetadata(string release) =>
-        s_metadata ??= Task.Run(() => FactReader.Try(() => RebootReader.ReadCache(release)));
+        s_metadata ??= Task.Run(() => Fact.Try(() => RebootReader.ReadCache(release)));
 
     /// <summary>Downloads the metadata if dnf has none.</summary>
     public static void FillMetadata(string release)
@@ -25,7 +25,7 @@ internal static class SelfCheck
     public static RebootView ReadRebootView(NodePorts ports, Policy policy, KernelView running)
     {
         var isPatchDue = PatchStates.Check(ports.ChoosePatch(policy, running.Release), running) == PatchState.Due;
-        var offers = FactReader.Try(() => RequireMetadata(running.Release)?.Offers);
+        var offers = Fact.Try(() => RequireMetadata(running.Release)?.Offers);
         return s_view ??= RebootReader.Read(running, offers, isPatchDue) with
         {
             InstallsPatches = PrepareUpdateCommand.WantsPatch(policy),
@@ -35,12 +35,12 @@ internal static class SelfCheck
     /// <summary>Reads what needs no dnf, so it can be done while dnf loads.</summary>
     public static HostFindings ReadHost(NodePorts ports, Policy policy)
     {
-        var triggers = FactReader.Try(RpmTriggers.Read);
+        var triggers = Fact.Try(RpmTriggers.Read);
         var kpatch = new KpatchView
         {
             Triggers = triggers,
-            Utility = FactReader.Try(KpatchUtility.Version),
-            Service = FactReader.Try(() => SystemdUnits.Read("kpatch.service")),
+            Utility = Fact.Try(KpatchUtility.Version),
+            Service = Fact.Try(() => SystemdUnits.Read("kpatch.service")),
             InUpdates = Fact.Known<string?>(null),
         };
         var others = HostChecks.Check(HostReader.Read()).Concat(AdminProgram.CheckFiles(policy));
@@ -53,21 +53,21 @@ internal static class SelfCheck
     /// <param name="next">What <see cref="ReadNextView"/> returned.</param>
     public static IEnumerable<Issue> Find(NodePorts ports, Policy policy, HostFindings host, Fact<NextKernelView> next)
     {
-        var running = FactReader.Try(ports.Kernel.Read);
+        var running = Fact.Try(ports.Kernel.Read);
         var kernels = new KernelsView
         {
             Running = running,
             Next = ReadNextKernel(ports),
-            Installed = FactReader.Try(InstalledKernels.Read),
-            Offered = FactReader.Try(() => ReadOffers(running, policy)),
+            Installed = Fact.Try(InstalledKernels.Read),
+            Offered = Fact.Try(() => ReadOffers(running, policy)),
             Supply = running.OrNull() is { } known ? ReadSupply(known.Release) : null,
-            ChooseKernel = () => FactReader.Try(() => ChooseKernel(ports, policy)).OrNull(),
+            ChooseKernel = () => Fact.Try(() => ChooseKernel(ports, policy)).OrNull(),
         };
-        var lacking = FactReader.Try(() => Reminder.Find(ports, policy, FindOffered(ports))).OrNull();
+        var lacking = Fact.Try(() => Reminder.Find(ports, policy, FindOffered(ports))).OrNull();
         // With the triggers, no package loads its patch.
         var kpatch = host.Kpatch.Triggers.IsKnown(out var state, out _) && state == Triggers.Working
             ? host.Kpatch
-            : host.Kpatch with { InUpdates = FactReader.Try(() => FindInUpdates(running.OrNull())) };
+            : host.Kpatch with { InUpdates = Fact.Try(() => FindInUpdates(running.OrNull())) };
         // Without a boot loader, there is nothing to fix.
         var hasNextKernel = BootLoader.IsInstalled || policy.Reboot != KernelReboot.No;
         return KpatchChecks.Check(kpatch, policy)
@@ -84,24 +84,24 @@ internal static class SelfCheck
     // This only looks, because "check" changes nothing. If the cluster cannot be read, other checks report that.
     private static IEnumerable<Issue> FindQuarantined(NodePorts ports)
     {
-        var builds = FactReader.Try(ports.Holds.ReadAll).OrNull()?.OfPatches.Select(one => one.Build).ToList();
+        var builds = Fact.Try(ports.Holds.ReadAll).OrNull()?.OfPatches.Select(one => one.Build).ToList();
         if (builds is not { Count: > 0 })
             return [];
-        var found = FactReader.Try(() => string.Join(", ", BootFolder.FindBuilds(builds)));
+        var found = Fact.Try(() => string.Join(", ", BootFolder.FindBuilds(builds)));
         var reason = found.IsKnown(out var files, out var unknown) ? files : unknown;
         return reason.Length > 0 ? [Catalogue.KpatchQuarantined.With(reason)] : [];
     }
 
     // If the CIB cannot be read, other checks report that.
     private static IEnumerable<Issue> CheckCibOnDisk() =>
-        FactReader.IsTrue(CibOnDisk.IsOutdated) ? [Catalogue.NodeCibOutdated.With()] : [];
+        Fact.IsTrue(CibOnDisk.IsOutdated) ? [Catalogue.NodeCibOutdated.With()] : [];
 
     /// <summary>The kernel that the next boot starts, and its live patches. dnf needs seconds for them.</summary>
     public static Fact<NextKernelView> ReadNextView(NodePorts ports, Policy policy) =>
-        FactReader.Try(() => ReadNextKernel(ports).IsKnown(out var release, out var unknown)
+        Fact.Try(() => ReadNextKernel(ports).IsKnown(out var release, out var unknown)
             ? new NextKernelView(
                 release, SupportFile.Find(release),
-                FactReader.Try(() => ReadOffers(release, ports.Kernel.Read().Release, policy)))
+                Fact.Try(() => ReadOffers(release, ports.Kernel.Read().Release, policy)))
             : throw new FormatException(unknown));
 
     /// <summary>
@@ -115,7 +115,7 @@ internal static class SelfCheck
             : ports.BootLoader.ReadNextKernel();
 
     private static bool IsRunning(NodePorts ports, string release) =>
-        FactReader.Try(ports.Kernel.Read).OrNull()?.Release == release;
+        Fact.Try(ports.Kernel.Read).OrNull()?.Release == release;
 
     /// <summary>What would refuse the patch that is due here. Empty if none is.</summary>
     public static IEnumerable<Issue> FindInPatch(NodePorts ports, Policy policy)

@@ -21,20 +21,20 @@ internal static class SelfCheckCommand
         // This does not wait for dnf, because this node may crash soon, too. If a patch is still loaded at boot after
         // this, it is one of the findings.
         var probation = Probation.Of(ports, ThisHost.Now);
-        if (FactReader.Try(() => probation.ApplyQuarantines(ports.Holds)).OrNull() is { } failure)
+        if (Fact.Try(() => probation.ApplyQuarantines(ports.Holds)).OrNull() is { } failure)
             Terminal.Warn(failure);
         if (ports.Host.ReadPolicy() is not { } policy)
             return RemindWithoutAgent(ports);
         if (policy.Persist != Persist.No
             && Attempt.Run(() => new PatchKeeper(ports).KeepPatchesInForce(policy, ports.Kernel.Read())) is { } notKept)
             Terminal.Warn($"the patch in force could not be copied: {notKept}");
-        var packages = FactReader.Try(() => ReadPackages(ports)).OrNull();
-        var inPatch = FactReader.Try(() => SelfCheck.FindInPatch(ports, policy).ToList());
-        var ofRun = FactReader.Try(
+        var packages = Fact.Try(() => ReadPackages(ports)).OrNull();
+        var inPatch = Fact.Try(() => SelfCheck.FindInPatch(ports, policy).ToList());
+        var ofRun = Fact.Try(
             () => new Preflight(ports, policy, ports.Host.Node, ThisHost.Now()).FindToPublish().ToList());
         var host = SelfCheck.ReadHost(ports, policy);
         // This waits for dnf.
-        var reboot = FactReader.Try(() => CheckReboot(ports, policy)).OrNull();
+        var reboot = Fact.Try(() => CheckReboot(ports, policy)).OrNull();
         var next = SelfCheck.ReadNextView(ports, policy);
         var whyNoPatches = next.IsKnown(out var kernel, out _) ? NextKernelChecks.FindWhyNoPatches(kernel) : null;
         var facts = new NodeFacts(packages, kernel?.Release, whyNoPatches, reboot);
@@ -60,7 +60,7 @@ internal static class SelfCheckCommand
     // You may have disabled the agent, or put the node in standby, and forgotten that.
     private static int RemindWithoutAgent(NodePorts ports)
     {
-        if (FactReader.Try(ports.Forecast.Config).OrNull()?.Policy.OrNull() is { } policy)
+        if (Fact.Try(ports.Forecast.Config).OrNull()?.Policy.OrNull() is { } policy)
             Reminder.Update(ports, policy, SelfCheck.FindOffered(ports));
         return Exit.NothingToDo;
     }

@@ -24,8 +24,8 @@ internal static class InterceptCommand
 
     private static int Execute(Services services, string? file)
     {
-        var isRemote = Tool.Find("pacemaker-remoted") is not null && !FactReader.IsTrue(IsRemoteStopped);
-        var config = FactReader.Try(() => isRemote ? ReadThroughCluster() : ReadFromDisk());
+        var isRemote = Tool.Find("pacemaker-remoted") is not null && !Fact.IsTrue(IsRemoteStopped);
+        var config = Fact.Try(() => isRemote ? ReadThroughCluster() : ReadFromDisk());
         if (!Interception.IsNeeded(config, services.Host.NameOfNode))
         {
             Terminal.Print(Pass);
@@ -41,7 +41,7 @@ internal static class InterceptCommand
             IsAgentStarted = File.Exists(Paths.Parameters),
             Token = CibOnDisk.Read().Token,
             Patch = file is null ? new PatchChoice.None() : SysKernel.Open(file),
-            Kernel = FactReader.Try(services.Kernel.ReadBriefly),
+            Kernel = Fact.Try(services.Kernel.ReadBriefly),
         });
         Terminal.Print(outcome.Line);
         if (outcome.NeedsYou && file is not null)

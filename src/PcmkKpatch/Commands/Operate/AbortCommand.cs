@@ -32,7 +32,7 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
         var result = FollowWorker(since, shown, "The abort takes effect as soon as the worker continues");
         // The run may have released the token just before it could see the abort.
         if (result == Exit.NothingToDo
-            && FactReader.Try(tokens.Read).OrNull() is { State: TokenState.Free or TokenState.Held })
+            && Fact.Try(tokens.Read).OrNull() is { State: TokenState.Free or TokenState.Held })
         {
             return Terminal.Refuse(
                 "the run had already ended, and the rollout continues. To stop it: pcmk-kpatch hold --all");
@@ -67,10 +67,10 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
     // The abort is done, even if the cluster does not answer.
     private void PrintHalt()
     {
-        if (FactReader.Try(tokens.Read).OrNull() is not { State: TokenState.Halted } token)
+        if (Fact.Try(tokens.Read).OrNull() is not { State: TokenState.Halted } token)
             return;
         // If the run had failed before, "resume" alone would give its patch to the next node.
-        var hasFailed = FactReader.Try(new EndedRuns().Last).OrNull() is { Verdict: not Verdict.Aborted };
+        var hasFailed = Fact.Try(new EndedRuns().Last).OrNull() is { Verdict: not Verdict.Aborted };
         var next = token.IsFailedRehearsal || hasFailed
             ? "See how to continue: pcmk-kpatch status"
             : "To let it continue: pcmk-kpatch resume";

@@ -30,7 +30,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
         return token is null ? ReportFirst() : ReportResumed(token);
     }
 
-    private static bool LacksAgent() => FactReader.Try(ClusterQuery.ReadConfig).OrNull() is { Agents: [] };
+    private static bool LacksAgent() => Fact.Try(ClusterQuery.ReadConfig).OrNull() is { Agents: [] };
 
     private int ReportFirst()
     {
@@ -51,7 +51,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
     private static int Report(string done, bool isHalted)
     {
         Terminal.Print(done);
-        if (FactReader.Try(CibAdmin.QueryOurs).IsKnown(out var ours, out _))
+        if (Fact.Try(CibAdmin.QueryOurs).IsKnown(out var ours, out _))
         {
             foreach (var hold in ours.Holds.Where(stored => stored.Hold.InForce(DateTimeOffset.UtcNow)))
             {
@@ -63,7 +63,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
                 Terminal.Print("No node loads a patch that crashed a node. To see them: pcmk-kpatch quarantine");
         }
 
-        if (!FactReader.Try(ClusterQuery.ReadConfig).IsKnown(out var config, out _))
+        if (!Fact.Try(ClusterQuery.ReadConfig).IsKnown(out var config, out _))
             return Exit.NothingToDo;
         if (AgentChecks.FindWhyStopped(config) is { } stopped)
             Terminal.Print($"But {stopped.Why}. Type: {stopped.Command}");

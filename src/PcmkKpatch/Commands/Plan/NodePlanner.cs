@@ -139,9 +139,9 @@ internal sealed class NodePlanner(
         // The checks report why a forecast is unknown.
         return !plan.IsSimulated ? plan : plan with
         {
-            Drain = drain == DrainMode.None ? null : FactReader.Try(() => ports.Forecast.Drain(node.Name)).OrNull(),
-            Reboot = reboots ? FactReader.Try(() => ports.Forecast.Drain(node.Name)).OrNull() : null,
-            Crash = FactReader.Try(() => ports.Forecast.Loss(node.Name)).OrNull(),
+            Drain = drain == DrainMode.None ? null : Fact.Try(() => ports.Forecast.Drain(node.Name)).OrNull(),
+            Reboot = reboots ? Fact.Try(() => ports.Forecast.Drain(node.Name)).OrNull() : null,
+            Crash = Fact.Try(() => ports.Forecast.Loss(node.Name)).OrNull(),
         };
     }
 
@@ -156,7 +156,7 @@ internal sealed class NodePlanner(
             : PlanOf(local.Due is [var first, ..] ? first : null);
     }
 
-    private Fact<LocalWork> Local => field ??= FactReader.Try(() =>
+    private Fact<LocalWork> Local => field ??= Fact.Try(() =>
     {
         var kernel = ports.Kernel.Read();
         return new LocalWork(

@@ -68,7 +68,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
     public PlanReport Report(string? asked, Action<PlanReport>? showKnown = null)
     {
         var (now, wanted) = (ThisHost.Now(), ports.Host.ReadPolicy());
-        var (issues, config) = (new List<Issue>(), FactReader.Try(snapshot.Config));
+        var (issues, config) = (new List<Issue>(), Fact.Try(snapshot.Config));
         var policy = ReadPolicy(config, wanted, issues);
         var view = OrIssue(() => ports.Cluster.Read(), Catalogue.ClusterUnknown, issues) ?? Nothing;
         asked = asked is null ? null : Names.FindNode(asked, view.Nodes.Select(node => node.Name)) ?? asked;
@@ -117,7 +117,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             LocalNode = view == Nothing ? null : view.LocalNode,
             OrderParameter = policy.Order,
             When = PlanSummary.When(policy.Timetable(), time, now.Wall),
-            Quorum = FactReader.Try(() => QuorumChecks.Describe(ports.Forecast.Votes())).OrNull(),
+            Quorum = Fact.Try(() => QuorumChecks.Describe(ports.Forecast.Votes())).OrNull(),
             Reboots = RebootStatus.Of(view.Nodes),
             Drifts = [.. DriftChecks.Find(view).Select(PlanDrift.Of)],
             Nodes = nodes,
@@ -244,7 +244,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
     {
         if (policy.Approved is not { } path || new Candidates().ReadApproved(path).OrNull() is not { } file)
             return null;
-        return FactReader.Try(() => file.FindUntested(Rpm.ReadInstalled())).OrNull() is { Count: > 0 } names
+        return Fact.Try(() => file.FindUntested(Rpm.ReadInstalled())).OrNull() is { Count: > 0 } names
             ? $"not tested, because {path} lacks them or has older versions: {string.Join(", ", names)}"
             : null;
     }

@@ -157,7 +157,7 @@ internal sealed class RehearseCommand(ICluster cluster, ITokenStore tokens, Func
     }
 
     // With patch=package, a run installs it.
-    private static bool IsPatchInstalled() => FactReader.IsTrue(() =>
+    private static bool IsPatchInstalled() => Fact.IsTrue(() =>
     {
         var kernel = new SysKernel();
         return ClusterQuery.ReadConfig().Policy.OrNull()?.Patch is { } patch

@@ -120,7 +120,7 @@ internal sealed partial class CollectCommand(IHost host, IKernel kernel)
 
     private void LearnNames(string node)
     {
-        var release = FactReader.Try(() => kernel.Read().Release).OrNull() ?? "";
+        var release = Fact.Try(() => kernel.Read().Release).OrNull() ?? "";
         var files = PatchModules().Select(file => Path.GetFileName(file));
         foreach (var name in ReadModules().Concat(files).Concat([node, release, Environment.MachineName]))
             _words.Learn(name);
@@ -207,11 +207,11 @@ internal sealed partial class CollectCommand(IHost host, IKernel kernel)
     }
 
     // Only their names, because the file also has the addresses of the kernel.
-    private static IEnumerable<string> ReadModules() => (FactReader.Try(() => Content("/proc/modules")).OrNull() ?? "")
+    private static IEnumerable<string> ReadModules() => (Fact.Try(() => Content("/proc/modules")).OrNull() ?? "")
         .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')[0]);
 
     // The patches from which this node chooses, and those that are loaded at boot.
-    private List<string> PatchModules() => FactReader.Try(
+    private List<string> PatchModules() => Fact.Try(
         () => PatchFolders.Of(kernel.Read().Release).SelectMany(FilesIn).Where(PatchFolders.IsModule)
             .Take(20).ToList()).OrNull() ?? [];
 
@@ -228,7 +228,7 @@ internal sealed partial class CollectCommand(IHost host, IKernel kernel)
     {
         if (Tool.Find(tool) is null)
             return "not installed";
-        var version = FactReader.Try(() => Tool.TryRun(tool, [option], s_deadline).Output);
+        var version = Fact.Try(() => Tool.TryRun(tool, [option], s_deadline).Output);
         return version.IsKnown(out var text, out var why) ? text.Split('\n')[0] : $"not known: {_words.Pass(why)}";
     }
 
@@ -269,12 +269,12 @@ internal sealed partial class CollectCommand(IHost host, IKernel kernel)
             RecurseSubdirectories = true,
             AttributesToSkip = FileAttributes.ReparsePoint,
         };
-        return FactReader.Try(() => Directory.EnumerateFiles(folder, "*", options)
+        return Fact.Try(() => Directory.EnumerateFiles(folder, "*", options)
             .Order(StringComparer.Ordinal).ToList()).OrNull() ?? [];
     }
 
     private static string ContentOrWhyNot(string file) =>
-        FactReader.Try(() => Content(file).Trim()).OrNull() ?? "cannot be read";
+        Fact.Try(() => Content(file).Trim()).OrNull() ?? "cannot be read";
 
     // Files of the kernel do not know their length, so it is limited here.
     private static string Content(string path)

@@ -43,25 +43,25 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
     private MetricsView Read()
     {
         var cluster = ClusterQuery.Begin(() => host.Node);
-        var wanted = FactReader.Try(host.ReadPolicy);
-        var running = FactReader.Try(kernel.Read);
+        var wanted = Fact.Try(host.ReadPolicy);
+        var running = Fact.Try(kernel.Read);
         var here = LocalState.Read();
-        var query = FactReader.Try(() => StatusQuery.Of(cluster(), here, wanted.OrNull())).OrNull();
+        var query = Fact.Try(() => StatusQuery.Of(cluster(), here, wanted.OrNull())).OrNull();
         var advice = query?.Explain();
         return new MetricsView
         {
             Version = ThisProgram.Version,
             At = DateTimeOffset.UtcNow,
             Kernel = running,
-            Installed = FactReader.Try(InstalledKernels.Read),
+            Installed = Fact.Try(InstalledKernels.Read),
             EndOfLife = SupportFile.ReadEndOfLife(),
             Policy = wanted,
             PatchState = PatchStateOf(running, wanted),
             WorkerRunning = here.WorkerAlive,
             WorkerStuck = here.Stuck is not null,
             Journal = here.Journal,
-            Last = FactReader.Try(JournalFile.OfThisNode.ReadLast),
-            Quarantined = FactReader.Try(() => ProbationStore.List().Count),
+            Last = Fact.Try(JournalFile.OfThisNode.ReadLast),
+            Quarantined = Fact.Try(() => ProbationStore.List().Count),
             ActionRequired = advice is null ? here.Stuck?.What ?? here.ActionRequired : FindRequiredAction(advice),
             IsActionUnknown = advice?.IsUnknown == true,
             Cluster = query is null
@@ -87,7 +87,7 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
         if (policy is null)
             return Fact.Known<PatchState?>(null);
         return running.IsKnown(out var view, out why)
-            ? FactReader.Try<PatchState?>(() => ReadPatchState(policy, view))
+            ? Fact.Try<PatchState?>(() => ReadPatchState(policy, view))
             : Fact.Unknown<PatchState?>(why);
     }
 

@@ -15,7 +15,7 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
         var cluster = ClusterQuery.Begin(() => host.Node);
         return () =>
         {
-            var answer = FactReader.Try(cluster);
+            var answer = Fact.Try(cluster);
             var here = LocalState.Read();
             if (answer.OrNull() is null && here.FindNodeOutside() is { } node)
                 return new StatusQuery(ClusterQuery.Without(node), here, Wanted: null) { IsOutside = true };
@@ -27,7 +27,7 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     public static StatusQuery Of(ClusterQuery cluster, LocalState here, Policy? wanted)
     {
         var query = new StatusQuery(cluster, here, wanted);
-        return query with { Outage = FactReader.Try(() => OutageQuery.Read(cluster, query.Policy, here.Journal.Run)) };
+        return query with { Outage = Fact.Try(() => OutageQuery.Read(cluster, query.Policy, here.Journal.Run)) };
     }
 
     /// <summary>The services that are down because of a run; null if there are none.</summary>
@@ -64,7 +64,7 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     {
         if (Cluster.Quarantines.Count == 0 || Parameters.IsPackage(Policy.Patch))
             return this;
-        var choice = FactReader.Try(() => new Selection(Policy, kernel, new Candidates()).Choose(release)).OrNull();
+        var choice = Fact.Try(() => new Selection(Policy, kernel, new Candidates()).Choose(release)).OrNull();
         return this with { InstalledPatch = (choice as PatchChoice.Found)?.Module };
     }
 
@@ -115,9 +115,9 @@ internal sealed record LocalState(
         var stuck = isAlive ? Heartbeat.FindStuckWorker() : null;
         return new LocalState(journal, isAlive, stuck, ActionRequiredFile.Read())
         {
-            UnreadablePatch = FactReader.Try(new ProbationStore().Read).Unknown
-                ?? FactReader.Try(ProbationStore.List).Unknown,
-            UnreadableRun = FactReader.Try(JournalFile.OfThisNode.FindUnreadable).IsKnown(out var why, out var error)
+            UnreadablePatch = Fact.Try(new ProbationStore().Read).Unknown
+                ?? Fact.Try(ProbationStore.List).Unknown,
+            UnreadableRun = Fact.Try(JournalFile.OfThisNode.FindUnreadable).IsKnown(out var why, out var error)
                 ? why
                 : error,
         };
@@ -150,7 +150,7 @@ internal sealed record ClusterQuery(
         var name = BackgroundQuery.Start(node);
         var progress = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Progress));
         var lacks = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Lacks));
-        var config = BackgroundQuery.Start(() => FactReader.Try(ReadConfig));
+        var config = BackgroundQuery.Start(() => Fact.Try(ReadConfig));
         return () =>
         {
             var view = PacemakerCluster.View(mon.Await(), name.Await(), quorum.Await(), isDcIdle: false);

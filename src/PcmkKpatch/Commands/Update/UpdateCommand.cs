@@ -138,7 +138,7 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
         for (var counts = new Dictionary<string, int>(); ; Thread.Sleep(s_poll))
         {
             // This node may be the first one to leave the cluster.
-            if (!FactReader.Try(updates.Read).IsKnown(out var request, out var unknown))
+            if (!Fact.Try(updates.Read).IsKnown(out var request, out var unknown))
                 return Terminal.Refuse($"{unknown}. The update continues. See: pcmk-kpatch status");
             if (request?.Id != placed.Id)
             {

@@ -29,7 +29,7 @@ internal sealed record UpdateStatus(
             state, request.Id, request.By, request.Since.UtcDateTime, request.Kind.Word(), request.Kernel,
             request.Open, request.Done, summary)
         {
-            Skipped = FactReader.Try(() => new UpdateFolder(Paths.Updates).Read(request.Id)).OrNull()?.Skipped ?? [],
+            Skipped = Fact.Try(() => new UpdateFolder(Paths.Updates).Read(request.Id)).OrNull()?.Skipped ?? [],
         };
     }
 
