@@ -42,7 +42,7 @@ public static class DueWork
         if (request.IsRefused)
             return new() { Unusable = Catalogue.UpdateRefused.With(request.RefusedBy, request.Reason) };
         var work = Work.Of(request, kernel.Release);
-        if (request is { IsAgreed: true, IsByHook: true })
+        if (request is { IsAgreed: true, AsksForHook: true })
             return new() { Work = work };
         var prepared = request.IsAgreed ? ports.Updater.ReadPrepared(request.Id) : null;
         if (prepared is null || (prepared.Changes.Count == 0 && kernel.Release == request.Kernel))

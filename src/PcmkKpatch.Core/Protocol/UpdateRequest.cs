@@ -43,7 +43,7 @@ public sealed record UpdateRequest
     /// <summary>That of the approved file. Empty for the other kinds.</summary>
     public string Digest { get; init; } = "";
 
-    public bool IsByHook => Kind is UpdateKind.Hook or UpdateKind.HookAndReboot;
+    public bool AsksForHook => Kind is UpdateKind.Hook or UpdateKind.HookAndReboot;
 
     /// <summary>
     /// The release of the kernel that all nodes run afterwards. With the hook, it is that of the node that was done
@@ -112,7 +112,7 @@ public sealed record UpdateRequest
         };
         // The id becomes a file name, and the kernel an argument of dnf.
         var isUsable = request.Id.Length > 0 && request.Id.All(char.IsAsciiLetterOrDigit)
-            && (request.Kernel is [var first, ..] ? char.IsAsciiDigit(first) : request.IsByHook);
+            && (request.Kernel is [var first, ..] ? char.IsAsciiDigit(first) : request.AsksForHook);
         return isUsable && request.Text == text
             ? request
             : new UpdateRequest { Id = "", Kernel = "", Nodes = [], By = "", Since = default, _unreadable = text };

@@ -44,7 +44,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
         // A hook may give each node another kernel, and the next node must try this one under load (law 12).
         if (HasUpdated(last, request))
             return (request with { Kernel = last!.Work.Kernel! }).WithDone(Node);
-        if (request.IsByHook)
+        if (request.AsksForHook)
             return request;
         if (ports.Updater.ReadPrepared(request.Id) is not { Problem: null } prepared)
             return request.WithRefusal(Node, Catalogue.UpdateLost.With(Node).ToString());
@@ -64,7 +64,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
             return request.WithRefusal(Node, $"{late} did not get ready in {UpdateRequest.TimeToPrepare.Hours} hours");
         }
 
-        if (request.IsByHook)
+        if (request.AsksForHook)
             return ReadyUnless(request, UpdateChecks.CheckHook(policy, Node) ?? FindWhyNoReboot(policy));
         // One for an earlier request ends by itself.
         if (ports.Updater.IsPreparing())

@@ -65,7 +65,7 @@ internal sealed class SimUpdates(World world)
         if (Request is { Kind: UpdateKind.Approved, IsRefused: true })
             Cancel();
         else if (Request is { } request && (request.IsRefused || isStale))
-            Place(request.IsByHook ? "" : request.Kernel, request.Kind);
+            Place(request.AsksForHook ? "" : request.Kernel, request.Kind);
     }
 
     /// <summary>dnf remove --duplicates, and then what lets the cluster start.</summary>

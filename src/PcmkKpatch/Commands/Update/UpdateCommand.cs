@@ -163,13 +163,13 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
             // A node without work deletes its list when it has noted that it is done.
             bool HasWork(string node) => offer.Kernels[node] != request.Kernel
                 || (counts.TryGetValue(node, out var count) ? count > 0 : !request.Done.Contains(node));
-            if (!request.IsByHook && !request.Nodes.Any(HasWork))
+            if (!request.AsksForHook && !request.Nodes.Any(HasWork))
             {
                 Terminal.Print("No node has anything to install, so none is drained");
                 return Exit.NothingToDo;
             }
 
-            var ready = request.IsByHook ? "are ready" : "agree on the versions";
+            var ready = request.AsksForHook ? "are ready" : "agree on the versions";
             Terminal.Print($"All nodes {ready}. The first run begins {offer.DescribeStart()}");
             Terminal.Print($"To follow it: pcmk-kpatch status --watch. {HowToCancel}");
             return Exit.NothingToDo;

@@ -47,7 +47,7 @@ internal sealed class UpdatedOutside(World world) : Law(world)
         // A node withdraws the request for an approved file that is outdated.
         var isWithdrawn = to is null && from is { Kind: UpdateKind.Approved } and ({ IsRefused: true } or { Done: [] });
         if (isWithdrawn || to?.Done.Contains(node.Name) == false
-            || (!from.IsByHook && node.Packages.Prepared[from.Id].Changes.Count == 0))
+            || (!from.AsksForHook && node.Packages.Prepared[from.Id].Changes.Count == 0))
             return;
         if (node.Packages.Completed is not var (id, boot) || id != from.Id
             || (boot == node.BootCount && from.Kind != UpdateKind.Hook))
