@@ -27,7 +27,7 @@ public sealed class StructureTests
 
     // It knows the earlier releases, and may use every folder. Only these types of the core ask it, in one line each.
     private const string Stored = "Stored";
-    private static readonly string[] s_hooks = ["Metadata", "ParameterChecks", "ParameterReader", "Preflight", "Run"];
+    private static readonly string[] s_hooks = ["Metadata", "ParameterChecks", "ParameterReader", "Preflight"];
 
     // The folder of each change, its record, and its owners.
     private static readonly Dictionary<string, string[]> s_changes = new()
@@ -127,12 +127,6 @@ public sealed class StructureTests
         Assert.That(changes.Select(type => type.Name), Is.EquivalentTo(s_changes.Values.Select(own => own[0])));
         Assert.That(folders.Select(Path.GetFileName), Is.EquivalentTo(s_changes.Keys));
     }
-
-    [Test]
-    public void only_the_run_knows_how_its_work_is_stored() => Assert.That(
-        FindUses([nameof(Run.NewKernel), "SkipsReboot"], "")
-            .Where(place => !place.Contains($"/{Stored}/") && !place.Contains("/Run.cs:")),
-        Is.Empty);
 
     [Test]
     public void the_run_is_one_class() => Assert.That(

@@ -1,22 +1,29 @@
+using System.Text.Json.Serialization;
+
 namespace PcmkKpatch.Core.Runs;
 
-/// <summary>One thing that a run does to its node, and how far it is.</summary>
+/// <summary>One thing that a run does to its node, and how far it is. The journal stores it.</summary>
+[JsonPolymorphic(TypeDiscriminatorPropertyName = "change")]
+[JsonDerivedType(typeof(InstallPackages), "install-packages")]
+[JsonDerivedType(typeof(RunHook), "run-hook")]
+[JsonDerivedType(typeof(BootKernel), "boot-kernel")]
+[JsonDerivedType(typeof(LoadPatch), "load-patch")]
 public abstract record Change
 {
     /// <summary>The node leaves the cluster for it. So it is drained, whatever the parameter drain says.</summary>
-    public abstract bool LeavesCluster { get; }
+    internal abstract bool LeavesCluster { get; }
 
     /// <summary>The release of the kernel with which the node returns. Null if this change does not say.</summary>
-    public virtual string? Kernel => null;
+    internal virtual string? Kernel => null;
 
     /// <summary>What it does to the node is known before. Only then is a patch chosen, or an approval asked.</summary>
-    public virtual bool IsPredictable => true;
+    internal virtual bool IsPredictable => true;
 }
 
 /// <summary>Loads a live patch.</summary>
 public sealed record LoadPatch(PatchModule Module) : Change
 {
-    public override bool LeavesCluster => false;
+    internal override bool LeavesCluster => false;
 }
 
 /// <summary>Reboots the node into a newer kernel, or after an update.</summary>
@@ -24,9 +31,9 @@ public sealed record LoadPatch(PatchModule Module) : Change
 /// <param name="To">The release of the new kernel. After an update, it may be the same one, or an older one.</param>
 public sealed record BootKernel(string From, string To) : Change
 {
-    public override bool LeavesCluster => true;
+    internal override bool LeavesCluster => true;
 
-    public override string Kernel => To;
+    internal override string Kernel => To;
 
     /// <summary>The run has asked for the reboot, or was about to. It cannot be taken back.</summary>
     public bool IsRequested { get; init; }
@@ -54,7 +61,7 @@ public enum DefaultKernel
 /// <param name="HasPacemaker">Pacemaker may be among them.</param>
 public abstract record UpdateChange(string Id, int Packages, bool HasPacemaker) : Change
 {
-    public override bool LeavesCluster => true;
+    internal override bool LeavesCluster => true;
 
     /// <summary>The run has stopped the cluster on its node, or was about to, and has not started it again.</summary>
     public bool IsAway { get; init; }
@@ -100,9 +107,9 @@ public sealed record InstallPackages(string Id, int Packages, bool HasPacemaker)
 public sealed record RunHook(string Id, string Running, string Expected)
     : UpdateChange(Id, Packages: 0, HasPacemaker: true)
 {
-    public override string Kernel => Expected;
+    internal override string Kernel => Expected;
 
-    public override bool IsPredictable => false;
+    internal override bool IsPredictable => false;
 
     public override string DescribeResult() => "has had the hook do its work";
 }

@@ -10,10 +10,10 @@ namespace PcmkKpatch.Core.Runs;
 public sealed record Run
 {
     /// <summary>
-    /// The format of this record. A version that does not know a format refuses to read it. Older formats lack
-    /// members, so they are read with their defaults. And up to format 3, a trial had one node.
+    /// The format of this record. A version that does not know a format refuses to read it. A new one needs a migration
+    /// in <see cref="Stored.RunFormats"/>.
     /// </summary>
-    public const int KnownFormat = 4;
+    public const int KnownFormat = 5;
 
     /// <summary>After that many drains without a load the rollout halts.</summary>
     public const int MostFailedDrains = 3;
@@ -43,12 +43,12 @@ public sealed record Run
     /// <summary>Your hook; null if the run has not come to its first call, or if there is none.</summary>
     public HookCalls? Hook { get; init; }
 
-    /// <summary>How the journal stores <see cref="Work"/>, together with <see cref="Patch"/>.</summary>
-    public Stored.StoredWork? NewKernel { get; init; }
+    /// <summary>The changes of <see cref="Work"/> for which the node leaves the cluster; empty if it stays.</summary>
+    public IReadOnlyList<Change> Changes { get; init; } = [];
 
     /// <summary>What the run does to its node. A patch for the running kernel is only chosen at the gate.</summary>
     [JsonIgnore]
-    public Work Work => NewKernel?.ToWork() ?? Work.Of(Patch);
+    public Work Work => Changes.Count > 0 ? new([.. Changes]) : Work.Of(Patch);
 
     /// <inheritdoc cref="Work.Update"/>
     [JsonIgnore]
@@ -276,8 +276,16 @@ public sealed record Run
         && time - (last.DrainRecord?.DrainTime ?? TimeSpan.Zero)
             <= policy.LongestRun + (last.MoveTimes?.Return ?? TimeSpan.Zero);
 
-    public Run With(Work work) =>
-        this with { NewKernel = Stored.StoredWork.Of(work), Patch = work.LeavesCluster ? Patch : work.Patch };
+    public Run With(Work work)
+    {
+        var changes = work.LeavesCluster ? work.Changes : [];
+        // Runs with the same list are equal, so the journal is not written again.
+        return this with
+        {
+            Changes = changes.SequenceEqual(Changes) ? Changes : changes,
+            Patch = work.LeavesCluster ? Patch : work.Patch,
+        };
+    }
 
     /// <summary>Notes how far that change is.</summary>
     public Run With(Change change) => With(Work.With(change));

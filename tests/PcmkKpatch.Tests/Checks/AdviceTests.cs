@@ -47,7 +47,7 @@ public sealed class AdviceTests
         var failed = Views.Run with
         {
             Verdict = Verdict.RebootFailed,
-            NewKernel = new("1", "2") { Update = new("u1", 1, HasPacemaker: false) },
+            Changes = [new InstallPackages("u1", 1, HasPacemaker: false), new BootKernel("1", "2")],
         };
         var request = new UpdateRequest { Id = "u1", Kernel = "2", Nodes = ["a"], By = "anna", Since = s_now };
         var advice = new RolloutAdvice(Views.Cluster, s_halted, [new("a", [RunSummary.Of(failed)])]);

@@ -211,7 +211,7 @@ public sealed class HookTests
         story.UntilEnded();
 
         var runs = story.World.Nodes.Select(node => node.Disk.History.Single(run => run.Update is not null))
-            .Select(run => (run.Node, run.NewKernel!.To, run.Trial?.Subject.Kernel));
+            .Select(run => (run.Node, run.Work.Kernel, run.Trial?.Subject.Kernel));
         Assert.That(runs, Is.EqualTo(new (string, string, string?)[]
         {
             ("nodea", SimKernel.Release, null),

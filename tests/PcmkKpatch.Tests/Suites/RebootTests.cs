@@ -299,7 +299,7 @@ public sealed class RebootTests
     {
         var story = Story.WithNewKernel();
         story.A.RebootHangs = true;
-        story.Until(() => story.A.Disk.Journal is { NewKernel.IsRebootRequested: true }, "it has requested the reboot");
+        story.Until(() => story.A.Disk.Journal is { Work.IsRebootRequested: true }, "it has requested the reboot");
         story.World.Run(TimeSpan.FromSeconds(5));
         story.A.Reboot();
         story.UntilFirstRunEnded();

@@ -283,39 +283,33 @@ internal sealed class JournalFileTests : IDisposable
         Assert.That(File.ReadAllText(_folder.At("rehearsed.json")), Is.EqualTo($"[{json}, {later}]"));
     }
 
-    // An upgrade adds members, for example for a new parameter.
     [Test]
-    public void members_that_an_older_version_did_not_write_have_their_defaults()
-    {
-        var run = Runs.Full with
-        {
-            Policy = Parameters.Defaults with { Window = "Sat 22:00-23:00" },
-            HealthBaseline = new() { Taint = 1, KernelLogSequence = 2, FailedUnits = ["a"], LastCorosyncPause = 3 },
-        };
-        var old = JsonNode.Parse(Runs.Json(run))!.AsObject();
-        foreach (var name in (string[])["timeline", "evidence", "rehearsal", "is_shut_down"])
-            Assert.That(old.Remove(name), Is.True, name);
-        Assert.That(old["policy"]!.AsObject().Remove("drain_timeout"), Is.True);
-        Assert.That(old["health_baseline"]!.AsObject().Remove("blocked_tasks"), Is.True);
-
-        var read = Records.ReadRun(Encoding.UTF8.GetBytes(old.ToJsonString()));
-
-        Assert.That(Runs.Json(read), Is.EqualTo(Runs.Json(run)));
-    }
-
-    [Test]
-    public void a_record_without_an_id_or_without_parameters_is_refused()
+    public void a_record_with_a_missing_member_is_refused()
     {
         var whole = JsonNode.Parse(Runs.Json(Runs.Full))!.AsObject();
-        bool IsNeeded(string name)
+        bool IsRead(string name)
         {
             var without = whole.DeepClone().AsObject();
             without.Remove(name);
             File.WriteAllText(_folder.At("last.json"), without.ToJsonString());
-            return Journal.FindUnreadable() is not null;
+            return Journal.FindUnreadable() is null;
         }
 
-        Assert.That(whole.Select(member => member.Key).Where(IsNeeded), Is.EqualTo((string[])["id", "policy"]));
+        // That one is computed.
+        Assert.That(whole.Select(member => member.Key).Where(IsRead), Is.EqualTo((string[])["drain"]));
+    }
+
+    [TestCase("""{"change": "flash-firmware"}""")]
+    [TestCase("""{"from": "1", "to": "2"}""")]
+    [TestCase("""{"change": "boot-kernel", "from": "1", "to": "2"}""")]
+    [TestCase("7")]
+    public void a_change_that_is_unknown_or_incomplete_is_refused(string change)
+    {
+        var record = JsonNode.Parse(Runs.Json(Runs.Full))!;
+        record["changes"] = JsonNode.Parse($"[{change}]");
+
+        Assert.That(
+            () => Records.ReadRun(Encoding.UTF8.GetBytes(record.ToJsonString())), Throws.InstanceOf<JsonException>());
     }
 
     [Test]

@@ -302,7 +302,7 @@ internal sealed class ReleasedFormatTests(string commit)
     private static void AssertWhole(JsonNode stored, Run opened)
     {
         // This is computed from the other parameters, and never read.
-        var lost = FindLost(FormerTrial.Rename(stored), JsonNode.Parse(Records.Text(opened)));
+        var lost = FindLost(FormerRun.Rename(stored), JsonNode.Parse(Records.Text(opened)));
         Assert.That(lost.Except(["$.policy.longest_run"]), Is.Empty);
     }
 

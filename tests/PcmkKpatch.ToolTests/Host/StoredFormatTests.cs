@@ -13,7 +13,7 @@ internal sealed class StoredFormatTests
     public void each_format_of_a_run_opens_whole([Range(1, Run.KnownFormat)] int format)
     {
         var sample = Read($"run-{format}.json");
-        var stored = FormerTrial.Rename(JsonNode.Parse(sample)!).AsObject();
+        var stored = FormerRun.Rename(JsonNode.Parse(sample)!).AsObject();
 
         var opened = JsonNode.Parse(Records.Text(Records.ReadRun(sample)))!;
 

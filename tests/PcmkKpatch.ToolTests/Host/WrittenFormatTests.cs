@@ -45,7 +45,8 @@ internal sealed class WrittenFormatTests
 
     private static readonly Run s_update = s_run with
     {
-        NewKernel = new("6.0", "6.1") { Update = new("u1", 12, HasPacemaker: true) { IsInstalled = true } },
+        Changes =
+            [new InstallPackages("u1", 12, HasPacemaker: true) { IsInstalled = true }, new BootKernel("6.0", "6.1")],
         Trial = s_run.Trial! with { Subject = s_subject with { Update = "u1" } },
     };
 

@@ -19,6 +19,8 @@ internal static class JsonShape
 
         var parts = type.Kind switch
         {
+            JsonTypeInfoKind.Object when type.PolymorphismOptions is { } kinds => kinds.DerivedTypes.SelectMany(
+                kind => Describe(Find(kind.DerivedType), $"{path}({kind.TypeDiscriminator})", isNullable: false)),
             JsonTypeInfoKind.Object => type.Properties.Where(member => member.Get is not null).SelectMany(
                 member => Describe(Find(member.PropertyType), $"{path}.{member.Name}", member.IsGetNullable)),
             JsonTypeInfoKind.None => [],

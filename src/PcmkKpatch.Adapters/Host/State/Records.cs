@@ -37,9 +37,6 @@ internal sealed partial class Records : JsonSerializerContext
         WriteIndented = false,
     };
 
-    private static JsonObject Example =>
-        field ??= JsonSerializer.SerializeToNode(CreateExample(), Default.Run)!.AsObject();
-
     /// <summary>The run as JSON without spaces.</summary>
     public static byte[] Compact(Run run) =>
         JsonSerializer.SerializeToUtf8Bytes(run, (JsonTypeInfo<Run>)Short.GetTypeInfo(typeof(Run)));
@@ -47,9 +44,7 @@ internal sealed partial class Records : JsonSerializerContext
     /// <summary>The run as indented JSON.</summary>
     public static string Text(Run run) => JsonSerializer.Serialize(run, Default.Run) + "\n";
 
-    /// <summary>
-    /// Reads a run. Refuses a newer format and an unknown member. What an older version did not write has its default.
-    /// </summary>
+    /// <summary>Reads a run of any older format, too. Refuses a newer one, an unknown and a missing member.</summary>
     /// <exception cref="JsonException">It is not a run, or it is refused.</exception>
     public static Run ReadRun(ReadOnlySpan<byte> json) => Read(Node(json));
 
@@ -79,70 +74,20 @@ internal sealed partial class Records : JsonSerializerContext
 
     private static Run Read(JsonNode? node)
     {
-        FirstReleaseRun.Translate(node);
-        // Check the format first. A newer one also has new members, and an error about them would not say what to do.
-        var member = (node as JsonObject)?["format"] as JsonValue;
-        const int Known = Core.Runs.Run.KnownFormat;
-        if (member is not null && member.TryGetValue<int>(out var format) && format is < 1 or > Known)
-            throw new JsonException($"a newer pcmk-kpatch wrote it (format {format}): upgrade this node");
-        if (node is not JsonObject run || run["id"] is null || run["policy"] is null)
+        if (node is not JsonObject run || run["format"] is not JsonValue member || !member.TryGetValue(out int format))
             throw new JsonException("it is not a run");
-        ConvertTrial(run);
-        AddMissing(run, Example);
-        run["format"] = Known;
-        return run.Deserialize((JsonTypeInfo<Run>)Strict.GetTypeInfo(typeof(Run)))!;
-    }
-
-    // Up to format 3, a trial had one node, and only the sum of all failures. That does not say where they were, so
-    // the run counts them anew.
-    private static void ConvertTrial(JsonObject run)
-    {
-        if (run["trial"] is not JsonObject trial || !trial.Remove("node", out var node))
-            return;
-        _ = trial.Remove("boot", out var boot);
-        _ = trial.Remove("fail_count");
-        trial["carriers"] = new JsonArray(new JsonObject { ["node"] = node, ["can_answer"] = true, ["boot"] = boot });
-    }
-
-    // An upgrade may bring new members, for example for a new parameter. The records on the disk do not have them yet.
-    private static void AddMissing(JsonObject record, JsonObject example)
-    {
-        foreach (var (name, value) in example)
+        // Check the format first. A newer one also has new members, and an error about them would not say what to do.
+        if (format is < 1 or > Core.Runs.Run.KnownFormat)
+            throw new JsonException($"a newer pcmk-kpatch wrote it (format {format}): upgrade this node");
+        try
         {
-            if (!record.TryGetPropertyValue(name, out var found))
-                record[name] = value is JsonObject { Count: > 0 } ? null : value?.DeepClone();
-            else if (found is JsonObject part && value is JsonObject partOfExample)
-                AddMissing(part, partOfExample);
+            RunFormats.Migrate(run, format);
+            return run.Deserialize((JsonTypeInfo<Run>)Strict.GetTypeInfo(typeof(Run)))!;
         }
-    }
-
-    // Each record within it has a value, so that the defaults of its members are known.
-    private static Run CreateExample()
-    {
-        var patch = new PatchModule("", "", "", "", IsLivePatch: true);
-        return new()
+        catch (Exception e) when (e is NotSupportedException or ArgumentException)
         {
-            Id = "",
-            Node = "",
-            Boot = "",
-            Started = default,
-            Phase = default,
-            PhaseSince = default,
-            // An older version has kept its limits, whatever the timeouts of the resources.
-            Policy = Parameters.Defaults with { DrainTimeoutGrows = false, ConfirmTimeoutGrows = false },
-            Patch = patch,
-            NewKernel = new StoredWork("", "") { Patch = patch },
-            Rehearsal = new RehearsalNotes { Id = "" },
-            DrainRecord = new DrainRecord(),
-            Trial = new Trial([], new TrialSubject("", null), [], IsDrained: false),
-            HealthBaseline = new HealthBaseline
-            {
-                Taint = 0,
-                KernelLogSequence = 0,
-                FailedUnits = [],
-                LastCorosyncPause = 0,
-            },
-        };
+            throw new JsonException("one of its changes has no name, or two", e);
+        }
     }
 
     private static JsonNode? Node(ReadOnlySpan<byte> json)
@@ -161,7 +106,7 @@ internal sealed partial class Records : JsonSerializerContext
         return JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { AllowDuplicateProperties = false });
     }
 
-    // Without this, the generated reader sets a missing member to null, and not to its default.
+    // Without this, the generated reader sets a missing member to null.
     private static void RequireAll(JsonTypeInfo type)
     {
         foreach (var property in type.Properties.Where(property => property.Set is not null))

@@ -50,7 +50,8 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     }
 
     private static IEnumerable<string> SubjectsOf(Run run) =>
-        new[] { run.NewKernel!.To == run.NewKernel.From ? null : run.NewKernel.To, run.Update?.Id }.OfType<string>();
+        new[] { run.Work.Find<BootKernel>() is { } boot && boot.To != boot.From ? boot.To : null, run.Update?.Id }
+            .OfType<string>();
 
     public override void TimePasses(TimeSpan until)
     {
@@ -84,7 +85,7 @@ internal sealed class OneNodeOnly(World world) : Law(world)
             return;
         if (others is [.., var previous] && World.Now - previous.At < Min(previous.Run.Policy.Soak, run.Policy.Soak))
             Violated($"{node} gets {subject} before {previous.Node} has had its whole soak with it");
-        if (run.NewKernel is null && run.Policy.Drain != DrainMode.Standby)
+        if (!run.Work.LeavesCluster && run.Policy.Drain != DrainMode.Standby)
             return;
         var soak = others.Select(other => other.Run.Policy.Soak).Append(run.Policy.Soak).Min();
         foreach (var ((carrier, _, service), since) in _carriedSince.Where(carried => carried.Key.Subject == subject))

@@ -35,10 +35,10 @@ internal sealed class RebootIsConfigured(World world) : Law(world)
 
     private void CheckPlanned(SimNode node, Run run)
     {
-        if (run.NewKernel is not { IsRebootRequested: true })
+        if (!run.Work.IsRebootRequested)
             Violated($"{node} is rebooted before its journal says so");
         // With faults, the administrator may have chosen another one since.
-        if (node.Disk.Boot.NextKernel != run.NewKernel!.To && World.Faults is NoFaults)
-            Violated($"{node} is rebooted into {node.Disk.Boot.NextKernel}, not into {run.NewKernel.To}");
+        if (node.Disk.Boot.NextKernel != run.Work.Kernel && World.Faults is NoFaults)
+            Violated($"{node} is rebooted into {node.Disk.Boot.NextKernel}, not into {run.Work.Kernel}");
     }
 }

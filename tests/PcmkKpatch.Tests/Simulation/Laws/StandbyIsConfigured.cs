@@ -11,7 +11,7 @@ internal sealed class StandbyIsConfigured(World world) : Law(world)
     {
         var run = node.Disk.Journal;
         var hasFailed = run is { Evacuation: Evacuation.Begun, Verdict: not Verdict.Undecided };
-        var isAllowed = run?.NewKernel is not null || hasFailed
+        var isAllowed = run is { Work.LeavesCluster: true } || hasFailed
             || World.ConfiguredDrains.Contains(DrainMode.Standby);
         if (set && (run is null || run.Drain != DrainMode.Standby || !isAllowed))
             Violated($"{node} puts itself in standby, and its run drains by {run?.Drain}");
