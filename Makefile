@@ -208,6 +208,7 @@ capture-golden: ## update the outputs of crm_mon, cibadmin and crm_simulate of e
 
 capture-release: ## record what the released COMMIT stores; from then on, the tests open these samples and upgrade from it
 	@tests/inside tools tests/lab/capture-release $(COMMIT)
+	PCMK_KPATCH_REFRESH=1 dotnet run --project tests/PcmkKpatch.ToolTests -c Release -- --filter FullyQualifiedName~FrozenJournalTests
 
 SIMULATION := dotnet run --project tests/PcmkKpatch.Tests -c Release -- --filter
 

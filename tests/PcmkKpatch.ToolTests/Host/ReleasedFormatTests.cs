@@ -42,6 +42,17 @@ internal sealed class ReleasedFormatTests(string commit)
     }
 
     [Test]
+    public void the_journal_of_each_phase_and_each_kind_of_work_opens_whole()
+    {
+        var folder = Path.Combine(TestContext.CurrentContext.TestDirectory, "Golden", "journals");
+        var journals = Directory.GetFiles(folder, "*", SearchOption.AllDirectories).SelectMany(File.ReadLines).ToList();
+
+        Assert.That(journals, Is.Not.Empty);
+        foreach (var journal in journals)
+            AssertWhole(JsonNode.Parse(journal)!, Records.ReadRun(Encoding.UTF8.GetBytes(journal)));
+    }
+
+    [Test]
     public void an_update_opens_whole_while_it_waits_and_while_it_is_installed()
     {
         foreach (var sample in Samples.Where(sample => sample.FilesIn("state/updates").Length > 0))
