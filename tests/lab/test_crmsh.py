@@ -54,6 +54,8 @@ def test_the_agent_is_defined_used_and_removed_with_crmsh(undefined):
     assert "soak=30s" in lab.on(1, ["crm", "configure", "show", "kpatch"]).stdout
     param(gates="fencing.recent=off", **PARAMETERS)
 
+    # The permission has ended with the resource that pcs had defined.
+    rollout.resume()
     rollout.install_patch()
     rollout.wait_done()
     assert [rollout.insertions(index) for index in nodes] == [1] * len(nodes)
