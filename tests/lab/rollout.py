@@ -12,6 +12,7 @@ from nodelab import Lab
 from nodelab.errors import LabError
 
 TOKEN_PATH = "//crm_config/cluster_property_set[@id='pcmk-kpatch-properties']/nvpair[@id='pcmk-kpatch-token']"
+NO_SUCH_OBJECT = 105
 
 # Succeeds if the newest patch that is installed on the node is in force in its kernel.
 NEWEST_IN_FORCE = """
@@ -106,9 +107,11 @@ class Rollout:
         return " ".join(" ".join(re.findall(r"^Output .*(?:\n {9}.*)*", shown, re.M)).split())
 
     def token(self) -> str:
-        """The token's text, read without the product. If it is free, without the name of the next node."""
+        """The token's text, read without the product. If it is free, without the name of the next node. Empty if there is none."""
         for index in self.lab.running():
             result = self.lab.on(index, ["cibadmin", "--query", "--xpath", TOKEN_PATH], check=False, timeout=30)
+            if result.exit_code == NO_SUCH_OBJECT:
+                return ""
             if result.ok:
                 return re.sub("^free next=.*", "free", re.search(r'value="([^"]*)"', result.stdout).group(1))
         raise LabError("no node returns the token")

@@ -139,13 +139,17 @@ class Stage:
             return ""
         if token.startswith("halted"):
             return "halted"
-        if token != "free":
+        # Law 11: the token ends with the resource.
+        if token != ("free" if self._has_agent() else ""):
             return ""
         if all(self.work.is_done(node) for node in self.offered):
             return "patched"
         # Before its next attempt, a node gives the others time to notice their patch.
         states = [a.get("value") for a in self.lab.crm_mon().iter("attribute") if a.get("name") == "kpatch-state"]
         return "" if any(state.startswith("waiting token.held") for state in states) else "unpatched"
+
+    def _has_agent(self) -> bool:
+        return any(resource.get("id") == "kpatch" for resource in self.lab.crm_mon().iter("resource"))
 
     def _ours(self) -> bool:
         return any(sight.ours for sight in self.laws._all_sights())
@@ -332,6 +336,7 @@ class Stage:
             lab.on(node, ["pcmk-kpatch", "quarantine", "--clear"])
             if self.phases()[node] == "parked":
                 lab.on(node, ["pcmk-kpatch", "abort"], timeout=120)
+            self.work.repair(node)
         if self.scenario.policy:
             rollout.change(**{**{name: "" for name in self.scenario.policy}, **PARAMETERS})
         lab.on(lab.running()[0], ["pcs", "resource", "cleanup"], check=False, timeout=90)

@@ -22,6 +22,9 @@ class Work:
     def is_done(self, node: int) -> bool:
         return self.stage.patched(node)
 
+    def repair(self, node: int) -> None:
+        """What an administrator must do on that node after a failure, before the rollout is resumed."""
+
 
 class Patch(Work):
     """A live patch, only on a node that is not the DC."""
@@ -54,7 +57,7 @@ class Reboot(Work):
     def begin(self, running: int) -> list:
         updates, number = self.stage.updates, self.rollout.next_number()
         kernel = f"427.{number}.1"
-        release = release_of(kernel)
+        release = self._release = release_of(kernel)
         with self.stage.laws.administrator():
             self.rollout.change(reboot="no")
             # Each node is refused until the other one has published its new kernel. Then either may be the first.
@@ -68,6 +71,10 @@ class Reboot(Work):
             self.rollout.wait_token("held node=node1")
             self.lab.on(2, ["pcmk-kpatch", "hold", "--clear", "node2"])
         return self.rollout.nodes
+
+    def repair(self, node: int) -> None:
+        """A node that has crashed with the new kernel keeps its old one as the default. plan names these commands."""
+        self.lab.on(node, f"grubby --set-default /boot/vmlinuz-{self._release} && pcmk-kpatch self-check", timeout=120)
 
 
 class Update(Work):
