@@ -78,7 +78,7 @@ def test_without_permission_dnf_and_a_notice_say_that_the_patch_waits(rollout, r
 
 def test_the_rollout_waits_for_the_node_that_lacks_the_patch(rollout, repository):
     rollout.resume()
-    rollout.lab.wait_until("status names that node", lambda: "not installed on node2 yet" in " ".join(
+    rollout.lab.wait_until("status names that node", lambda: "node2 has not reported the patch yet" in " ".join(
         rollout.lab.on(2, "pcmk-kpatch status", check=False).stdout.split()))
     print(rollout.lab.on(2, "pcmk-kpatch status", check=False).stdout)
     assert rollout.token() == "free" and rollout.in_standby() == []
