@@ -96,7 +96,9 @@ internal sealed class ParameterReader(Func<string, string?> value)
         };
         foreach (var (choice, plain) in words)
         {
-            if (!choice.Equals(meant) && !plain.Equals(word, StringComparison.OrdinalIgnoreCase))
+            // The native compiler of .NET 11.0.0 makes choice.Equals(meant) crash if meant is null.
+            var isMeant = EqualityComparer<T?>.Default.Equals(choice, meant);
+            if (!isMeant && !plain.Equals(word, StringComparison.OrdinalIgnoreCase))
                 continue;
             Plain[parameter.Name] = plain;
             return choice;
