@@ -57,7 +57,7 @@ BuildRequires:  make
 BuildRequires:  python3
 %if %{without prebuilt}
 # It requires the libraries that native programs are linked with.
-BuildRequires:  dotnet-sdk-aot-10.0
+BuildRequires:  dotnet-sdk-aot-11.0
 BuildRequires:  gcc
 %endif
 
@@ -121,6 +121,8 @@ install -d -m 700 %{buildroot}%{statedir} %{buildroot}%{runtimedir} %{buildroot}
 
 %check
 test "$(out/pcmk-kpatch --version)" = "%{version}"
+
+%pre -f rpm/check-cpu
 
 # These do the same as the macros of systemd-rpm-macros, which not every build machine has.
 %post

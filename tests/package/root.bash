@@ -60,6 +60,15 @@ print(ensure_tree(tree, lambda text: print(text, file=sys.stderr)))' "$1") || re
     mount --bind "$scratch/repo" "$root/repo"
 }
 
+# on_old_cpu COMMAND…: the command fails and says why, if the root's processor has the flags of QEMU's model qemu64.
+on_old_cpu()
+(
+    sed -E '/^flags/s/ (ssse3|sse4_[12]|popcnt)\b//g' /proc/cpuinfo >"$scratch/cpuinfo"
+    mount --bind "$scratch/cpuinfo" "$root/proc/cpuinfo" || exit
+    trap 'umount "$root/proc/cpuinfo"' EXIT
+    ! "$@" && grep -F 'It must have x86-64-v2' "$scratch/said"
+)
+
 # The first release had another unit, and the file "since".
 as_after_first_release()
 {
