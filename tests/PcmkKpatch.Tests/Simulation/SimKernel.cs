@@ -86,6 +86,10 @@ internal sealed class SimKernel(World world, SimNode node, string release = SimK
 
     public bool HasInForce(string name) => _patches.Exists(patch => patch.InForce && patch.Name == name);
 
+    /// <summary>The patch is in force, and no newer one covers it.</summary>
+    public bool HasOnTop(string name) =>
+        HasInForce(name) && (_patches.Count == 1 || View().NamesInForce.Contains(name));
+
     public bool InTransition => _patches.Any(patch => patch.InTransition);
 
     /// <summary>The module is loaded, but is not a live patch.</summary>

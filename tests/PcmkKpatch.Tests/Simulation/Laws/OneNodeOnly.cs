@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace PcmkKpatch.Tests.Simulation.Laws;
 
 /// <summary>
@@ -10,11 +12,11 @@ internal sealed class OneNodeOnly(World world) : Law(world)
 {
     // What a run has put on each node in its current boot: a patch, a kernel, or the id of an update.
     private readonly List<Change> _changes = [];
-    private readonly Dictionary<(SimNode Node, string Subject, string Service), TimeSpan> _carriedSince = [];
-    private readonly Dictionary<(string Subject, string Service), TimeSpan> _longestCarried = [];
+    private readonly Dictionary<(string Subject, string Service), StrongBox<TimeSpan>> _longestCarried = [];
     private readonly Dictionary<SimNode, TimeSpan> _tickBegan = [];
     private readonly Dictionary<SimNode, TimeSpan> _decidedAt = [];
     private readonly HashSet<string> _overwritten = [];
+    private List<Carried> _carried = [];
 
     public override void TickBegins(SimNode node) => _tickBegan[node] = World.Now;
 
@@ -57,24 +59,29 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     {
         if (_changes.Count == 0)
             return;
-        foreach (var key in _carriedSince.Keys.Where(key => !Carries(key.Node, key.Subject, key.Service)).ToList())
-            _carriedSince.Remove(key);
+        var carried = ListCarried();
+        if (!carried.SequenceEqual(_carried.Select(one => one.Load)))
+            _carried = carried.ConvertAll(load => _carried.Find(one => one.Load == load) ?? BeginToCarry(load));
+        foreach (var one in _carried)
+            one.Longest.Value = Max(one.Longest.Value, until - one.Since);
+    }
+
+    private List<Load> ListCarried()
+    {
+        List<Load> carried = [];
         foreach (var subject in _changes.Select(change => change.Subject).Distinct())
         {
             foreach (var node in World.Nodes.Where(node => Has(node, subject)))
-                NoteServices(node, subject, until);
+                carried.AddRange(ServicesOn(node).Select(service => new Load(node, subject, service)));
         }
+
+        return carried;
     }
 
-    private void NoteServices(SimNode node, string subject, TimeSpan until)
+    private Carried BeginToCarry(Load load)
     {
-        foreach (var service in ServicesOn(node))
-        {
-            _carriedSince.TryAdd((node, subject, service), World.Now);
-            var time = until - _carriedSince[(node, subject, service)];
-            if (time > _longestCarried.GetValueOrDefault((subject, service)))
-                _longestCarried[(subject, service)] = time;
-        }
+        _longestCarried.TryAdd((load.Subject, load.Service), new());
+        return new(load, World.Now, _longestCarried[(load.Subject, load.Service)]);
     }
 
     private void Check(SimNode node, Run run, string subject)
@@ -88,15 +95,16 @@ internal sealed class OneNodeOnly(World world) : Law(world)
         if (!run.Work.LeavesCluster && run.Policy.Drain != DrainMode.Standby)
             return;
         var soak = others.Select(other => other.Run.Policy.Soak).Append(run.Policy.Soak).Min();
-        foreach (var ((carrier, _, service), since) in _carriedSince.Where(carried => carried.Key.Subject == subject))
+        foreach (var ((carrier, _, service), since, longest) in _carried.Where(one => one.Load.Subject == subject))
         {
-            if (others.Exists(other => other.Node == carrier) && since < _decidedAt[node]
-                && _longestCarried[(subject, service)] < soak)
+            if (others.Exists(other => other.Node == carrier) && since < _decidedAt[node] && longest.Value < soak)
                 Violated($"{node} gets {subject} before {carrier} has carried {service} with it for soak");
         }
     }
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
+
+    private static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
 
     private static bool IsService(string id) =>
         id != SimResources.Agent && !id.StartsWith("fence-", StringComparison.Ordinal);
@@ -104,14 +112,16 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     private static IEnumerable<string> ServicesOn(SimNode node) => node.Running.Keys.Where(IsService)
         .Concat(node.Running.Where(one => one.Value == "Promoted").Select(one => $"the primary of {one.Key}"));
 
-    private static bool Carries(SimNode node, string subject, string service) =>
-        Has(node, subject) && ServicesOn(node).Contains(service);
-
     // Some kernels keep a patch beneath a newer one. No service runs its code there, so that node cannot try it.
     private static bool Has(SimNode node, string subject) => node.PoweredOn && (node.Kernel.Running == subject
         || (node.Packages.Completed is var (update, boot) && update == subject
             && (boot < node.BootCount || node.Hook.Calls.Count > 0))
-        || (node.Kernel.HasInForce(subject) && node.Kernel.View().InForce.Split(' ').Contains(subject)));
+        || node.Kernel.HasOnTop(subject));
+
+    private sealed record Load(SimNode Node, string Subject, string Service);
+
+    // Longest is shared by all nodes that have carried this service with this subject.
+    private sealed record Carried(Load Load, TimeSpan Since, StrongBox<TimeSpan> Longest);
 
     private sealed record Change(SimNode Node, string Boot, string Subject, Run Run, TimeSpan At);
 }
