@@ -9,6 +9,7 @@ namespace PcmkKpatch.Tests.Suites;
 /// No law may be violated, every run must end, and after the administrator's help every node must be patched. "Before"
 /// a call is nearly the same as "after" the previous one, so both are only tried with three nodes. "make test" sets
 /// PCMK_KPATCH_EVERY=24: only every 24th call fails, and other ones for another fault or outcome. "make unit" sets 60.
+/// In a run with thousands of calls, the gaps of such a sample are wider. "make qualify" tries every call.
 /// </summary>
 [Category("Long")]
 public sealed class SingleFaultTests
@@ -205,9 +206,12 @@ public sealed class SingleFaultTests
     }
 
     private static IEnumerable<int> Calls(int whole, int shift) =>
-        Enumerable.Range(1, whole).Where(call => (call + shift) % Sample.Every == 0);
+        Enumerable.Range(1, whole).Where(call => (call + shift) % Stride(whole) == 0);
 
-    private static string Share(int whole) => $"{whole / Sample.Every} of {whole}";
+    // Otherwise the time for a sample would grow with the square of a run's length.
+    private static int Stride(int whole) => Sample.Every == 1 ? 1 : Sample.Every * Math.Max(1, whole / 1000);
+
+    private static string Share(int whole) => $"{whole / Stride(whole)} of {whole}";
 
     // Returns the number of port calls until the runs have ended.
     private static int Play(
