@@ -63,7 +63,7 @@ class Program:
 
 
 def nunit(project: str, tests: str) -> tuple:
-    program = f"tests/{project}/bin/Release/net10.0/{project}.dll"
+    program = f"tests/{project}/bin/Release/net11.0/{project}.dll"
     return ("dotnet", program, "--progress", "off", "--settings", "tests/nunit.runsettings", "--filter", tests)
 
 

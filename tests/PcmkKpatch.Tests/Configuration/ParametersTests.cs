@@ -236,7 +236,7 @@ public sealed class ParametersTests
 
         Assert.That(
             Catalogue.All.Where(kind => kind.IsSettable).Select(kind => kind.Id),
-            Has.All.Matches<string>(id => description.Contains(id, StringComparison.Ordinal)));
+            Has.All.Matches<string>(id => description.Contains(id!, StringComparison.Ordinal)));
     }
 
     [Test]

@@ -49,7 +49,7 @@ public sealed class MetricsTextTests
 
         Assert.That(
             lines.Where(l => l[0] != '#').Select(l => l.Split('{', ' ')[0]),
-            Is.All.Matches<string>(described.Contains));
+            Is.All.Matches<string>(name => described.Contains(name!)));
     }
 
     [TestCase("pcmk_kpatch_build_info{version=\"1.2.3\"} 1")]

@@ -66,7 +66,7 @@ internal sealed class NoticeTests : IDisposable
             "journalctl -q --no-pager -o json -t pcmk-kpatch");
 
         Assert.That(said.Errors, Is.Empty);
-        var entry = JsonDocument.Parse(said.Output.Split('\n').First(line => line.StartsWith('{'))).RootElement;
+        var entry = JsonElement.Parse(said.Output.Split('\n').First(line => line.StartsWith('{')));
         string Field(string name) => entry.GetProperty(name).GetString()!;
         using (Assert.EnterMultipleScope())
         {

@@ -48,8 +48,8 @@ internal sealed class RealJournal : IDisposable
             .. Says("--all", "--output=json", "--identifier=pcmk-kpatch")
                 .Split('\n', StringSplitOptions.RemoveEmptyEntries)
                 .Select(line =>
-                    JsonDocument.Parse(line)
-                        .RootElement.EnumerateObject()
+                    JsonElement.Parse(line)
+                        .EnumerateObject()
                         .ToDictionary(field => field.Name, field => Text(field.Value))),
         ];
 

@@ -39,7 +39,7 @@ internal sealed partial class Records : JsonSerializerContext
 
     /// <summary>The run as JSON without spaces.</summary>
     public static byte[] Compact(Run run) =>
-        JsonSerializer.SerializeToUtf8Bytes(run, (JsonTypeInfo<Run>)Short.GetTypeInfo(typeof(Run)));
+        JsonSerializer.SerializeToUtf8Bytes(run, Short.GetTypeInfo<Run>());
 
     /// <summary>The run as indented JSON.</summary>
     public static string Text(Run run) => JsonSerializer.Serialize(run, Default.Run) + "\n";
@@ -82,7 +82,7 @@ internal sealed partial class Records : JsonSerializerContext
         try
         {
             RunFormats.Migrate(run, format);
-            return run.Deserialize((JsonTypeInfo<Run>)Strict.GetTypeInfo(typeof(Run)))!;
+            return run.Deserialize(Strict.GetTypeInfo<Run>())!;
         }
         catch (Exception e) when (e is NotSupportedException or ArgumentException)
         {
