@@ -221,7 +221,7 @@ internal sealed class ReleasedFormatTests(string commit)
         using var box = new Sandbox("two-nodes");
         var sample = Sample(state);
         box.Tool("crm_node", "case $1 in --name) echo node2;; *) echo 1;; esac");
-        File.Copy(sample.At("cib.xml"), box.Cib.Path, overwrite: true);
+        File.WriteAllText(box.Cib.Path, sample.ReadCibAsOfNow());
         sample.CopyTo("state", box.State(""));
         sample.CopyTo("run", box.Runtime(""));
 

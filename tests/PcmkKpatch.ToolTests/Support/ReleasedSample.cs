@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.IO.Compression;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
@@ -40,6 +41,18 @@ internal sealed partial record ReleasedSample(string Commit, string State)
         }
     }
 
+    /// <summary>Its CIB, as if it had just been written. Otherwise its holds and requests would have expired.</summary>
+    public string ReadCibAsOfNow()
+    {
+        var (text, culture) = (File.ReadAllText(At("cib.xml")), CultureInfo.InvariantCulture);
+        var age = DateTimeOffset.UtcNow - DateTimeOffset.ParseExact(
+            XElement.Parse(text).Attribute("cib-last-written")!.Value,
+            "ddd MMM d HH:mm:ss yyyy",
+            culture,
+            DateTimeStyles.AllowInnerWhite | DateTimeStyles.AssumeUniversal);
+        return Time().Replace(text, time => $"{DateTimeOffset.Parse(time.Value, culture) + age:s}Z");
+    }
+
     /// <summary>The values in the CIB whose names begin like that.</summary>
     public string[] Values(string name) =>
     [
@@ -62,4 +75,7 @@ internal sealed partial record ReleasedSample(string Commit, string State)
 
     [GeneratedRegex("name=\"([^\"]+)\" host=\"[^\"]+\" value=\"(.+)\"")]
     private static partial Regex PrivateAttribute();
+
+    [GeneratedRegex(@"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ")]
+    private static partial Regex Time();
 }
