@@ -88,8 +88,9 @@ FAULTS = "TestCategory=Long|FullyQualifiedName~SimulatorTests|FullyQualifiedName
 PROGRAMS = (
     Program("tools", tool("TestCategory!=Browser&(TestCategory!=Long|TestCategory=Gate)"), "gate"),
     Program("coverage", ("tests/coverage",), "gate", runs_anywhere=True),
-    Program("faults", unit(FAULTS), "gate", {"PCMK_KPATCH_EVERY": "24"}, runs_anywhere=True),
+    Program("faults", unit(FAULTS), "gate", {"PCMK_KPATCH_EVERY": "120"}, runs_anywhere=True),
     Program("lint", ("tests/lint",), "gate", runs_anywhere=True),
+    Program("more-faults", unit("TestCategory=Long"), environment={"PCMK_KPATCH_EVERY": "24"}),
     Program("packages", ("tests/package/run",)),
     Program("slow-tools", tool("TestCategory!=Browser&TestCategory=Long&TestCategory!=Gate")),
     Program("browser", tool("TestCategory=Browser"), tree="browser"),

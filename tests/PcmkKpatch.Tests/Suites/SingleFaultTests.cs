@@ -7,9 +7,9 @@ namespace PcmkKpatch.Tests.Suites;
 /// <summary>
 /// Numbers the port calls of a run without faults, and then plays one world for each of them in which this call fails.
 /// No law may be violated, every run must end, and after the administrator's help every node must be patched. "Before"
-/// a call is nearly the same as "after" the previous one, so both are only tried with three nodes. "make test" sets
-/// PCMK_KPATCH_EVERY=24: only every 24th call fails, and other ones for another fault or outcome. "make unit" sets 60.
-/// In a run with thousands of calls, the gaps of such a sample are wider. "make qualify" tries every call.
+/// a call is nearly the same as "after" the previous one, so both are only tried with three nodes. With
+/// PCMK_KPATCH_EVERY=24, as in "make test-all", only every 24th call fails, and other ones for another fault or
+/// outcome. In a run with thousands of calls, the gaps are wider. "make qualify" tries every call.
 /// </summary>
 [Category("Long")]
 public sealed class SingleFaultTests
