@@ -12,7 +12,10 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
 
     // A run would wait for these, and so does the update.
     private static readonly string[] s_passing =
-        ["schedule.", "token.", "rehearsal.", "update.", "approved.", Catalogue.ReplicaStarting.Id];
+    [
+        "schedule.", "token.", "rehearsal.", "update.", "approved.", Catalogue.ReplicaStarting.Id,
+        Catalogue.DrainForecastBusy.Id,
+    ];
 
     /// <summary>The nodes that take part, in their likely order.</summary>
     public IReadOnlyList<string> Nodes { get; } =
