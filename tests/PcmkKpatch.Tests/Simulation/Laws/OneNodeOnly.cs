@@ -16,6 +16,9 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     private readonly Dictionary<SimNode, TimeSpan> _tickBegan = [];
     private readonly Dictionary<SimNode, TimeSpan> _decidedAt = [];
     private readonly HashSet<string> _overwritten = [];
+
+    // The subjects of these changes, and of all trials: an administrator may have loaded the first patch by hand.
+    private readonly HashSet<string> _subjects = [];
     private List<Carried> _carried = [];
 
     public override void TickBegins(SimNode node) => _tickBegan[node] = World.Now;
@@ -27,8 +30,19 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     {
         if (node.Disk.Journal?.Phase is Phase.Gate or Phase.Drain or Phase.Trial)
             _decidedAt[node] = Min(World.Cluster.AsOf(node), _tickBegan[node]);
+        if (run.Trial?.Subject.Patch is { } tried)
+            _subjects.Add(tried);
         if (run.Phase == Phase.Rejoin && node.Disk.Journal?.Phase != Phase.Rejoin)
-            _changes.AddRange(SubjectsOf(run).Select(one => new Change(node, node.BootId, one, run, World.Now)));
+        {
+            foreach (var subject in SubjectsOf(run))
+                NoteChange(node, run, subject);
+        }
+    }
+
+    private void NoteChange(SimNode node, Run run, string subject)
+    {
+        _changes.Add(new(node, node.BootId, subject, run, World.Now));
+        _subjects.Add(subject);
     }
 
     public override void Loading(SimNode node, PatchModule module)
@@ -36,7 +50,7 @@ internal sealed class OneNodeOnly(World world) : Law(world)
         if (node.Disk.Journal is not { } run)
             return;
         Check(node, run, module.Name);
-        _changes.Add(new(node, node.BootId, module.Name, run, World.Now));
+        NoteChange(node, run, module.Name);
     }
 
     public override void Rebooting(SimNode node)
@@ -57,7 +71,7 @@ internal sealed class OneNodeOnly(World world) : Law(world)
 
     public override void TimePasses(TimeSpan until)
     {
-        if (_changes.Count == 0)
+        if (_subjects.Count == 0)
             return;
         var carried = ListCarried();
         if (!carried.SequenceEqual(_carried.Select(one => one.Load)))
@@ -69,7 +83,7 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     private List<Load> ListCarried()
     {
         List<Load> carried = [];
-        foreach (var subject in _changes.Select(change => change.Subject).Distinct())
+        foreach (var subject in _subjects)
         {
             foreach (var node in World.Nodes.Where(node => Has(node, subject)))
                 carried.AddRange(ServicesOn(node).Select(service => new Load(node, subject, service)));
