@@ -183,7 +183,7 @@ unit test test-all qualify soak replay pairs: export DOTNET_GCgen0size := 400000
 
 # .NET only optimizes busy code after no new code has run for a moment. Thousands of short tests postpone that again and
 # again, so TC_CallCountingDelayMs turns this delay off.
-unit: ## run all unit tests with a part of the simulated clusters; takes less than a minute
+unit: ## run all unit tests with a part of the simulated clusters; takes a few minutes
 	@dotnet build tests/PcmkKpatch.Tests -c Release --nologo -v quiet
 	@PCMK_KPATCH_WORLDS=250 PCMK_KPATCH_EVERY=120 DOTNET_TC_CallCountingDelayMs=0 \
 	    dotnet tests/PcmkKpatch.Tests/bin/Release/net11.0/PcmkKpatch.Tests.dll --settings tests/nunit.runsettings --filter 'TestCategory!=Tool'
@@ -191,7 +191,7 @@ unit: ## run all unit tests with a part of the simulated clusters; takes less th
 test: ## run some tests of each kind, with real clusters and a real kernel; the last line is the summary
 	@tests/run gate
 
-test-all: ## run the whole suite: about an hour. ONLY="test_hook.py -k apt" chooses tests, as for pytest
+test-all: ## run the whole suite. ONLY="test_hook.py -k apt" chooses tests, as for pytest
 	@tests/run all $(ONLY)
 
 qualify: ## run the tests that take hours, once for each release; ONLY chooses tests
@@ -221,7 +221,7 @@ fuzz: ## fuzz our own parsers, FUZZ_SECONDS (default 120) each; needs afl++
 replay: ## simulate the cluster of SEED again, and print everything that happens
 	PCMK_KPATCH_SEED=$(SEED) $(SIMULATION) FullyQualifiedName=PcmkKpatch.Tests.Suites.RandomWorldTests.replay
 
-pairs: ## simulate runs in which two calls fail, for every pair of calls: some minutes
+pairs: ## simulate runs in which two calls fail, for every pair of calls: about an hour
 	PCMK_KPATCH_PAIRS=all $(SIMULATION) FullyQualifiedName~PairTests
 
 transcripts: ## update the transcripts of the simulated stories; check them with git diff
