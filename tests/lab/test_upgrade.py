@@ -90,7 +90,9 @@ def test_a_halt_a_quarantine_and_the_history_of_the_last_old_node_survive(update
     lab.kernel(3, load="panic")
     bad = updates.install_patch()
     token = rollout.wait_token("halted node=node3", 300)
-    lab.wait_until("node3 is in service", lambda: rollout.agents(busy=True) == 3 and not rollout.status(3)["local_run"] and lab.idle())
+    # Its next run begins at once, and waits.
+    lab.wait_until("node3 has ended its run", lambda: (rollout.status(3)["local_run"] or {}).get("phase") in (None, "acquire"))
+    lab.wait_until("node3 is in service", lambda: rollout.agents(busy=True) == 3 and lab.idle())
     lab.kernel_reset(3)
     history = runs(lab, 3)
 
