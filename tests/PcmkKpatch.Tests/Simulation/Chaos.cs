@@ -89,9 +89,16 @@ internal sealed class Chaos : IFaults
                 node.After(Timing.ClusterStart, () => world.Cluster.Membership.Join(node));
         }
 
-        world.RunUntil(
-            () => world.Nodes.TrueForAll(n => n is { Joined: true, IsStopping: false, Partition.QuorumByCib: true }),
-            TimeSpan.FromMinutes(3));
+        bool HaveAllJoined() =>
+            world.Nodes.TrueForAll(n => n is { Joined: true, IsStopping: false, Partition.QuorumByCib: true });
+        // A node that is half updated stays out. Without it, the other one of two may have no quorum for any change.
+        if (!world.RunUntil(HaveAllJoined, TimeSpan.FromMinutes(3))
+            && !world.Cluster.Partitions.Any(partition => partition.QuorumByCib))
+        {
+            world.Admin.Updates.Help();
+            world.RunUntil(HaveAllJoined, TimeSpan.FromMinutes(3));
+        }
+
         world.Admin.UndoConfiguration();
         if (world.Cluster.TokenNow.State == TokenState.Unreadable)
             world.Admin.EditToken(Token.Free.Text);

@@ -167,9 +167,14 @@ internal static class Ending
         && node.Partition?.Cib.InStandby(node.Name) == true;
 
     private static bool MayRehearse(World world, SimNode node, Partition partition) =>
-        node.Wanted is not null
+        node.Wanted is not null && !WaitsForReplica(world, node, partition)
         && partition.Cib.ParsedRequest is { } request
         && RehearsalNotes.IsWanted(request, node.Name, node.Disk.Rehearsed, world.MomentOn(node).Wall);
+
+    // Law 16: you have put all other nodes in standby, and this one has told you that it waits.
+    private static bool WaitsForReplica(World world, SimNode node, Partition partition) =>
+        node.Runtime.RequiredAction?.Contains(Catalogue.ReplicaBehind.Id, StringComparison.Ordinal) == true
+        && world.Nodes.TrueForAll(other => other == node || partition.Cib.InStandby(other.Name));
 
     private static bool MayBeUpdated(World world, SimNode node, Partition partition) =>
         partition.Cib.ParsedUpdate is { IsRefused: false } request && request.IsOpenOn(node.Name)
