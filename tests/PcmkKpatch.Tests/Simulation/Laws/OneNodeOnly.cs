@@ -12,13 +12,14 @@ internal sealed class OneNodeOnly(World world) : Law(world)
 {
     // What a run has put on each node in its current boot: a patch, a kernel, or the id of an update.
     private readonly List<Change> _changes = [];
-    private readonly Dictionary<(string Subject, string Service), StrongBox<TimeSpan>> _longestCarried = [];
+    private readonly Dictionary<(string Subject, Service Service), StrongBox<TimeSpan>> _longestCarried = [];
     private readonly Dictionary<SimNode, TimeSpan> _tickBegan = [];
     private readonly Dictionary<SimNode, TimeSpan> _decidedAt = [];
     private readonly HashSet<string> _overwritten = [];
 
     // The subjects of these changes, and of all trials: an administrator may have loaded the first patch by hand.
     private readonly HashSet<string> _subjects = [];
+    private readonly List<Load> _loads = [];
     private List<Carried> _carried = [];
 
     public override void TickBegins(SimNode node) => _tickBegan[node] = World.Now;
@@ -71,25 +72,39 @@ internal sealed class OneNodeOnly(World world) : Law(world)
 
     public override void TimePasses(TimeSpan until)
     {
-        if (_subjects.Count == 0)
-            return;
-        var carried = ListCarried();
-        if (!carried.SequenceEqual(_carried.Select(one => one.Load)))
-            _carried = carried.ConvertAll(load => _carried.Find(one => one.Load == load) ?? BeginToCarry(load));
+        ListLoads();
+        var isSame = _loads.Count == _carried.Count;
+        for (var i = 0; isSame && i < _loads.Count; i++)
+            isSame = _loads[i] == _carried[i].Load;
+        if (!isSame)
+            _carried = _loads.ConvertAll(load => _carried.Find(one => one.Load == load) ?? BeginToCarry(load));
         foreach (var one in _carried)
             one.Longest.Value = Max(one.Longest.Value, until - one.Since);
     }
 
-    private List<Load> ListCarried()
+    // This runs at each step of the clock, so it allocates nothing.
+    private void ListLoads()
     {
-        List<Load> carried = [];
+        _loads.Clear();
         foreach (var subject in _subjects)
         {
-            foreach (var node in World.Nodes.Where(node => Has(node, subject)))
-                carried.AddRange(ServicesOn(node).Select(service => new Load(node, subject, service)));
+            foreach (var node in World.Nodes)
+            {
+                if (Has(node, subject))
+                    AddLoads(node, subject);
+            }
         }
+    }
 
-        return carried;
+    private void AddLoads(SimNode node, string subject)
+    {
+        foreach (var (id, role) in node.Running)
+        {
+            if (IsService(id))
+                _loads.Add(new(node, subject, new(id, IsPrimary: false)));
+            if (role == "Promoted")
+                _loads.Add(new(node, subject, new(id, IsPrimary: true)));
+        }
     }
 
     private Carried BeginToCarry(Load load)
@@ -123,16 +138,18 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     private static bool IsService(string id) =>
         id != SimResources.Agent && !id.StartsWith("fence-", StringComparison.Ordinal);
 
-    private static IEnumerable<string> ServicesOn(SimNode node) => node.Running.Keys.Where(IsService)
-        .Concat(node.Running.Where(one => one.Value == "Promoted").Select(one => $"the primary of {one.Key}"));
-
     // Some kernels keep a patch beneath a newer one. No service runs its code there, so that node cannot try it.
     private static bool Has(SimNode node, string subject) => node.PoweredOn && (node.Kernel.Running == subject
         || (node.Packages.Completed is var (update, boot) && update == subject
             && (boot < node.BootCount || node.Hook.Calls.Count > 0))
         || node.Kernel.HasOnTop(subject));
 
-    private sealed record Load(SimNode Node, string Subject, string Service);
+    private readonly record struct Service(string Id, bool IsPrimary)
+    {
+        public override string ToString() => IsPrimary ? $"the primary of {Id}" : Id;
+    }
+
+    private readonly record struct Load(SimNode Node, string Subject, Service Service);
 
     // Longest is shared by all nodes that have carried this service with this subject.
     private sealed record Carried(Load Load, TimeSpan Since, StrongBox<TimeSpan> Longest);
