@@ -67,7 +67,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         if (ports.Host.ReadPolicy() is not { } policy)
             return null;
         Probation.EndIfOver(policy, watch);
-        return watch.Step(policy);
+        return watch.Step(policy, ports.Tokens.Read);
     }
 
     private StepResult WithPhaseStart(StepResult step, Run? before) =>
@@ -138,7 +138,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         Probation.EndIfLeftOver(new TrialWatch(ports, clock));
         if (ports.Host.ReadPolicy() is not { } policy)
             return StepResult.Done("the agent is stopped on this node");
-        if (!ports.Host.IsDebugStart && new TrialWatch(ports, clock).Step(policy) is { } poll)
+        if (!ports.Host.IsDebugStart && new TrialWatch(ports, clock).Step(policy, () => token) is { } poll)
             return new StepResult(null, poll, "watching this node for its trial under load");
         ports.Host.ClearAbort();
         return StepResult.AtOnce(NewRun(ports.Host.NewRunId(), policy));

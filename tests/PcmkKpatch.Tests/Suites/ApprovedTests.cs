@@ -40,7 +40,9 @@ public sealed class ApprovedTests
         Assert.That(InForce(story), Is.All.EqualTo(SimDisk.Patch(2).Name));
         story.World.Run(s_age / 2);
         Assert.That(InForce(story), Is.All.EqualTo(SimDisk.Patch(3).Name));
-        Assert.That(story.A.Candidates.Kept, Has.Count.EqualTo(1));
+        // The next worker deletes the older copy, and none has started on the last node yet.
+        var earlier = story.World.Nodes.OrderBy(node => node.Disk.Last!.Ended).SkipLast(1);
+        Assert.That(earlier.Select(node => node.Candidates.Kept.Count), Is.EqualTo((int[])[1, 1]));
     }
 
     [Test]

@@ -12,6 +12,9 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
     // late that it loses its turn.
     private static readonly TimeSpan s_windowPoll = TimeSpan.FromSeconds(30);
 
+    // A change of the token ends each wait. So this only matters if Pacemaker has stopped writing its CIB to the disk.
+    private static readonly TimeSpan s_tokenPoll = TimeSpan.FromSeconds(10);
+
     private EvacuationSteps EvacuationSteps => new(Context);
 
     private RecoverySteps RecoverySteps => new(Context);
@@ -145,7 +148,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         }
 
         return issue.Id == Catalogue.TokenHeld.Id
-            ? WaitForNode(run, issue.Why)
+            ? WaitForNode(run, issue.Why) with { After = s_tokenPoll }
             : StepResult.Wait(run, poll, issue.ToString()) with { State = NodeState.WaitingFor(issue) };
     }
 

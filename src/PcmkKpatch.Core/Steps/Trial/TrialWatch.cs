@@ -19,13 +19,15 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
         kernel.Patches.Count > 0 || policy.Reboot != KernelReboot.No;
 
     /// <summary>Answers, if the holder of the token asks this node.</summary>
+    /// <param name="policy">The agent's parameters.</param>
+    /// <param name="readToken">It is only called if this node may be asked.</param>
     /// <returns>When to look again. Null if no trial is in progress or about to begin.</returns>
-    public TimeSpan? Step(Policy policy)
+    public TimeSpan? Step(Policy policy, Func<Token?> readToken)
     {
         var kernel = ports.Kernel.Read();
         if (!MayBeAsked(policy, kernel) && ports.Journal.ReadLast()?.Update is null)
             return null;
-        var token = ports.Tokens.Read();
+        var token = readToken();
         if (token is { State: TokenState.Held, IsRehearsal: false } && token.Node != ports.Host.Node)
         {
             var messages = ports.Trials.ReadMessages();
