@@ -72,7 +72,7 @@ internal sealed class WatchCommand(Watcher watcher)
 /// <param name="every">How often to read, if the share allows it.</param>
 internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
 {
-    // The manual page promises 2 %.
+    // The target is 2 %. The states may use half of it, so that some is left for complete reads.
     private const double Share = 0.016;
 
     // After so many intervals without a complete read, the published states are read alone.
@@ -80,6 +80,8 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly PollBudget _completeReads = new(Share, every);
+    private readonly PollBudget _stateReads = new(Share / 2, TimeSpan.Zero);
+    private TimeSpan _spentOnStates;
     private StatusQuery? _query;
     private KernelView? _kernel;
     private LiveStatusView? _last;
@@ -105,7 +107,7 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
             if (_query is null || _completeReads.TimeToWait(_clock.Elapsed) == TimeSpan.Zero)
                 ReadAll();
             else
-                ReadChanges(_clock.Elapsed - _lastCompleteRead > IntervalsUntilStates * every);
+                ReadChanges();
             return _last = View(_query!);
         }
         catch (Exception e) when (e is ToolFailedException or IOException or UnauthorizedAccessException)
@@ -128,7 +130,7 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
         _completeReads.Charge(_lastCompleteRead, ProcessorTime.Spent());
     }
 
-    private void ReadChanges(bool withStates)
+    private void ReadChanges()
     {
         var cluster = _query!.Cluster;
         // What this node says and what the cluster says must be from the same moment. Otherwise a run that has just
@@ -136,14 +138,20 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
         var here = LocalState.Read();
         if (CibOnDisk.Read() is { Token: { } token } onDisk)
             cluster = cluster with { Token = token, InOurStandby = onDisk.InOurStandby };
-        if (withStates)
-        {
-            var states = cluster.View.WithStates(NodeAttributes.Read(AttributeNames.State));
-            var progress = NodeAttributes.ReadPrivate(AttributeNames.Progress);
-            cluster = cluster with { View = states.WithStates(progress) };
-        }
-
+        if (_clock.Elapsed - _lastCompleteRead > IntervalsUntilStates * every
+            && _stateReads.TimeToWait(_clock.Elapsed) == TimeSpan.Zero)
+            cluster = cluster with { View = ReadStates(cluster.View) };
         _query = _query with { Cluster = cluster, Here = here };
+    }
+
+    private ClusterView ReadStates(ClusterView view)
+    {
+        var before = ProcessorTime.Spent();
+        view = view.WithStates(NodeAttributes.Read(AttributeNames.State))
+            .WithStates(NodeAttributes.ReadPrivate(AttributeNames.Progress));
+        _spentOnStates += ProcessorTime.Spent() - before;
+        _stateReads.Charge(_clock.Elapsed, _spentOnStates);
+        return view;
     }
 
     private LiveStatusView View(StatusQuery query)
