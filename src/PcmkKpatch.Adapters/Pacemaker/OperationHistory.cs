@@ -10,6 +10,7 @@ internal static class OperationHistory
     private const string Stop = "stop";
     private const string Promote = "promote";
     private const string Demote = "demote";
+    private const string Arrival = "migrate_from";
 
     /// <summary>
     /// Finds the resources that stopped on one node and then started on another one, or were promoted there. The
@@ -51,6 +52,19 @@ internal static class OperationHistory
         .Where(operation => operation.Resource == resource && operation.Node == node)
         .Max(operation => (DateTimeOffset?)operation.Ended);
 
+    /// <inheritdoc cref="ITrials.ReadStarts"/>
+    public static IReadOnlyList<string> ReadStarts(TextReader cib, IReadOnlyList<ResourceView> instances)
+    {
+        var wanted = instances.SelectMany(one => one.Nodes, (one, node) => (one.Id, node)).ToHashSet();
+        return
+        [
+            .. from operation in ReadAll(cib)
+               where operation.Name is Start or Promote or Arrival
+               where wanted.Contains((operation.Resource, operation.Node))
+               select $"{operation.Resource} {operation.Node} {operation.Ended.ToUnixTimeMilliseconds()}",
+        ];
+    }
+
     private static List<Operation> ReadAll(TextReader cib)
     {
         var operations = new List<Operation>();
@@ -89,7 +103,8 @@ internal static class OperationHistory
     {
         var name = element.GetAttribute("operation");
         var isProbe = name == "monitor" && element.GetAttribute("interval") == "0";
-        if ((name is not (Start or Stop or Promote or Demote) && !isProbe) || element.GetAttribute("rc-code") != "0"
+        if ((name is not (Start or Stop or Promote or Demote or Arrival) && !isProbe)
+            || element.GetAttribute("rc-code") != "0"
             || !long.TryParse(element.GetAttribute("last-rc-change"), CultureInfo.InvariantCulture, out var began)
             || !long.TryParse(element.GetAttribute("exec-time"), CultureInfo.InvariantCulture, out var milliseconds))
             return null;

@@ -33,6 +33,9 @@ internal sealed class Trials : ITrials
     public void WriteNotes(TrialNotes notes) =>
         Files.Write(Paths.Trial, JsonSerializer.Serialize(notes, Records.Default.TrialNotes));
 
+    public IReadOnlyList<string> ReadStarts(IReadOnlyList<ResourceView> instances) =>
+        OperationHistory.ReadStarts(CibAdmin.Query().OpenText(), instances);
+
     public bool? Monitor(ResourceView resource, TimeSpan limit) =>
         Fact.Try(() => MonitorByHand.Run(resource, limit)).IsKnown(out var runs, out _) ? runs : null;
 

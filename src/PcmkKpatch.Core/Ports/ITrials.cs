@@ -17,6 +17,12 @@ public interface ITrials
 
     void WriteNotes(TrialNotes notes);
 
+    /// <summary>
+    /// A text for the last start or promotion of each of these instances, if the cluster remembers one. The next one
+    /// has another text.
+    /// </summary>
+    IReadOnlyList<string> ReadStarts(IReadOnlyList<ResourceView> instances);
+
     /// <summary>Runs the monitor of a resource on this node, without the cluster. Does not throw.</summary>
     /// <returns>Whether the resource runs. Null if that is not certain.</returns>
     bool? Monitor(ResourceView resource, TimeSpan limit);

@@ -72,6 +72,9 @@ public sealed record Trial(
     /// <summary>When this step began, since the boot of the waiting node.</summary>
     public TimeSpan Since { get; init; }
 
+    /// <summary>The starts of the services when they began to be carried. A later one was a restart.</summary>
+    public IReadOnlyList<string> Starts { get; init; } = [];
+
     [JsonIgnore]
     public IReadOnlyList<string> Nodes => [.. Carriers.Select(carrier => carrier.Node)];
 

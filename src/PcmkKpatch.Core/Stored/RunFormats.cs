@@ -8,7 +8,7 @@ namespace PcmkKpatch.Core.Stored;
 /// </summary>
 public static class RunFormats
 {
-    private static readonly Action<JsonObject>[] s_migrations = [From1, From2, From3, From4];
+    private static readonly Action<JsonObject>[] s_migrations = [From1, From2, From3, From4, From5];
 
     /// <summary>Gives a record of that format today's members.</summary>
     public static void Migrate(JsonObject run, int format)
@@ -69,6 +69,9 @@ public static class RunFormats
         _ = run.Remove("new_kernel");
         run["changes"] = stored is JsonObject reboot ? new JsonArray([.. ListChanges(reboot)]) : new JsonArray();
     }
+
+    // Every start looks new to a trial that is in progress, so it takes one more soak.
+    private static void From5(JsonObject run) => Add(run["trial"], """ "starts": [] """);
 
     private static IEnumerable<JsonNode> ListChanges(JsonObject reboot)
     {

@@ -36,7 +36,7 @@ public sealed class RunFormatsTests
     [Test]
     public void the_node_of_a_trial_becomes_its_only_carrier() => Assert.That(
         Migrate("""{"trial":{"node":"n2","boot":"b","fail_count":1}}""", 3)["trial"]!.ToJsonString(),
-        Is.EqualTo("""{"carriers":[{"node":"n2","can_answer":true,"boot":"b"}]}"""));
+        Is.EqualTo("""{"carriers":[{"node":"n2","can_answer":true,"boot":"b"}],"starts":[]}"""));
 
     [Test]
     public void a_run_of_the_first_release_gets_nothing_that_you_have_not_allowed()

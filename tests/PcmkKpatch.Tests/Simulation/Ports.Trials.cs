@@ -19,6 +19,12 @@ internal sealed partial class SimPorts
 
     void ITrials.WriteNotes(TrialNotes notes) => Call("Trials.WriteNotes", () => node.TrialNotes = notes);
 
+    IReadOnlyList<string> ITrials.ReadStarts(IReadOnlyList<ResourceView> instances) => Call<string[]>(
+        "Trials.ReadStarts",
+        () => node.Partition is null
+            ? throw new ToolFailedException("cibadmin", 102, "no cluster on this node")
+            : [.. instances.SelectMany(one => one.Nodes, (one, on) => $"{one.Id} {on} {world[on].Starts[one.Id]}")]);
+
     bool? ITrials.Monitor(ResourceView resource, TimeSpan limit)
     {
         var resources = world.Cluster.Resources;

@@ -6,6 +6,9 @@ internal sealed partial class SimNode
     /// <summary>The active resources with their roles.</summary>
     public Dictionary<string, string> Running { get; } = [];
 
+    /// <summary>How often each was started or promoted here.</summary>
+    public Dictionary<string, int> Starts { get; } = [];
+
     /// <summary>Those of them that have died. The cluster has not noticed that yet.</summary>
     public HashSet<string> Dead { get; } = [];
 

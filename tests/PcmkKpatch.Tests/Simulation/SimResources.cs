@@ -160,6 +160,8 @@ internal sealed partial class SimResources(World world)
 
     private void Run(SimNode node, SimResource resource, string role)
     {
+        if (role == "Promoted" || !node.Running.ContainsKey(resource.Id))
+            node.Starts[resource.Id] = node.Starts.GetValueOrDefault(resource.Id) + 1;
         node.Running[resource.Id] = role;
         node.Dead.Remove(resource.Id);
         node.PromotedAt = role == "Promoted" ? world.Now : node.PromotedAt;

@@ -178,6 +178,22 @@ public sealed partial class TrialTests
     }
 
     [Test]
+    public void a_service_that_you_restart_between_two_polls_needs_the_whole_soak_again()
+    {
+        var story = Begin();
+        story.UntilReported(story.B, "waiting until nodea has carried ").World.Run(s_policy.Soak / 2);
+        story.When(call => call.Node == story.B && call.Port == "Trials.ReadMessages", world =>
+        {
+            world.Admin.Disable("app");
+            world.After(Timing.Action + Timing.Tick, () => world.Admin.Enable("app"));
+        });
+
+        story.UntilAllPatched();
+
+        Assert.That(story.B.Disk.Last!.TrialTime, Is.GreaterThan(1.5 * s_policy.Soak));
+    }
+
+    [Test]
     public void a_patched_node_that_waits_for_its_next_patch_answers_too()
     {
         var story = Begin();

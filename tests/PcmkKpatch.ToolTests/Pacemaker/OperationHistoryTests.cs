@@ -1,6 +1,6 @@
 namespace PcmkKpatch.ToolTests.Pacemaker;
 
-/// <summary>How long a moved resource was down, from the operations in the CIB.</summary>
+/// <summary>Downtimes and restarts of resources, from the operations in the CIB.</summary>
 public sealed class OperationHistoryTests
 {
     private const long Began = 1_800_000_000;
@@ -44,11 +44,34 @@ public sealed class OperationHistoryTests
             Operation("n2", "d", "start", 1, 0)),
         Is.Empty);
 
+    [TestCase("n1", "vip", "start", true)]
+    [TestCase("n1", "vip:0", "promote", true)]
+    [TestCase("n1", "vip", "migrate_from", true)]
+    [TestCase("n1", "vip", "demote", false)]
+    [TestCase("n1", "other", "start", false)]
+    [TestCase("n2", "vip", "start", false)]
+    public void only_a_new_start_of_that_instance_is_new(string node, string resource, string name, bool isNew)
+    {
+        var first = Operation("n1", "vip", "start", 0, 900);
+
+        var added = ReadStarts(first, Operation(node, resource, name, 30, 900)).Except(ReadStarts(first));
+
+        Assert.That(added.Count(), Is.EqualTo(isNew ? 1 : 0));
+    }
+
     private static IReadOnlyList<Downtime> Read(params string[] states)
     {
-        using var cib = new StringReader($"<cib><status>{string.Concat(states)}</status></cib>");
+        using var cib = Open(states);
         return OperationHistory.ReadDowntimes(cib, DateTimeOffset.FromUnixTimeSeconds(Began));
     }
+
+    private static IReadOnlyList<string> ReadStarts(params string[] states)
+    {
+        using var cib = Open(states);
+        return OperationHistory.ReadStarts(cib, [Tests.Views.Resource("vip", "n1")]);
+    }
+
+    private static StringReader Open(string[] states) => new($"<cib><status>{string.Concat(states)}</status></cib>");
 
     private static string Operation(
         string node, string resource, string name, int after, int milliseconds, int exitCode = 0)

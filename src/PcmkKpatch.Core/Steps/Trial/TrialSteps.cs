@@ -96,14 +96,15 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
             .ToLookup(carrier => carrier.CanAnswer && TrialPlanner.CanAnswer(view, carrier.Node), one => one.Node);
         if (trial.Step == TrialStep.Asked)
             return silent[true].FirstOrDefault() is { } late ? WaitForAnswer(run, late) : BeginToWatch(run, answers);
-        var load = new ServiceLoad(view, trial.Nodes).List();
+        var carried = new ServiceLoad(view, trial.Nodes);
+        var load = carried.List();
         // You may move or enable services. Each needs the whole time.
         if (trial.Step == TrialStep.Watched || load.Except(trial.Services).Any())
-            return AtStep(run, trial with { Services = load }, TrialStep.Carrying);
+            return AtStep(run, trial with { Services = load, Starts = ReadStarts(carried) }, TrialStep.Carrying);
         if (load.Count < trial.Services.Count)
             return AtOnce(run with { Trial = trial with { Services = load } });
         if (trial.Step == TrialStep.Carrying)
-            return Carry(run, trial);
+            return Carry(run, trial, carried);
         var open = silent[true].Concat(silent[false].Where(node => !HasSurvivedSilently(trial, node)));
         return open.FirstOrDefault() is { } first ? WaitForAnswer(run, first) : EndTrial(run);
     }
@@ -153,14 +154,24 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
             : Fail(run, Ending.OfTrial(trial, node, "stopped answering"));
     }
 
-    private Outcome Carry(Run run, Trial trial)
+    private Outcome Carry(Run run, Trial trial, ServiceLoad carried)
     {
         var left = run.Policy.Soak - (Now.Uptime - trial.Since);
-        if (left <= TimeSpan.Zero)
-            return AtStep(run, trial, TrialStep.Carried);
-        var message = $"waiting until {trial.Describe()} for {Seconds(run.Policy.Soak)}";
-        return Wait(run, left < IdlePoll ? left : IdlePoll, message);
+        if (left > TimeSpan.Zero)
+        {
+            var message = $"waiting until {trial.Describe()} for {Seconds(run.Policy.Soak)}";
+            return Wait(run, left < IdlePoll ? left : IdlePoll, message);
+        }
+
+        // You may have restarted a service between two polls, or moved it from one changed node to another.
+        var starts = ReadStarts(carried);
+        return starts.Except(trial.Starts).Any()
+            ? AtStep(run, trial with { Starts = starts }, TrialStep.Carrying)
+            : AtStep(run, trial, TrialStep.Carried);
     }
+
+    private IReadOnlyList<string> ReadStarts(ServiceLoad carried) =>
+        Ports.Trials.ReadStarts([.. carried.Instances.Select(one => one.Resource)]);
 
     // No worker answers there. But corosync does: if that node had crashed, it would not be a member any more by now.
     private bool HasSurvivedSilently(Trial trial, string node) =>
