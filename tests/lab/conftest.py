@@ -53,11 +53,12 @@ def lab(request, release):
 
 @pytest.fixture(scope="module")
 def rollout(lab):
-    """The agent, defined on that cluster, with every node patched."""
+    """The agent, defined on that cluster, with every node patched. That takes half as long without a drain."""
     rollout = Rollout(lab)
-    rollout.define(**PARAMETERS)
+    rollout.define(**PARAMETERS, drain="none")
     rollout.install_patch()
     rollout.wait_done()
+    rollout.use(**PARAMETERS)
     return rollout
 
 

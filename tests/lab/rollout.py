@@ -8,6 +8,7 @@ import threading
 import time
 from xml.etree import ElementTree
 
+from campaign import inside
 from nodelab import Lab
 from nodelab.errors import LabError
 
@@ -101,6 +102,18 @@ class Rollout:
             raise LabError(f"node{index}: status: exit code {result.exit_code}: {result.stderr}")
         return json.loads(result.stdout)
 
+    def check(self, index: int = 1) -> tuple:
+        """The exit code of `check`, and its findings by their ids."""
+        shown = self.lab.on(index, ["pcmk-kpatch", "check", "--json"], check=False, timeout=180)
+        assert shown.exit_code in (0, 1, 2), shown.stderr
+        report = json.loads(shown.stdout)
+        assert shown.exit_code == {"ready": 0, "errors": 2, "warnings": 0}[report["outcome"]]
+        return shown.exit_code, {finding["id"]: finding for finding in report["findings"]}
+
+    def phase(self, index: int) -> str:
+        """The phase in the node's journal, or "none". `status` would start ten processes for each look."""
+        return inside.phase(str(self.lab.view(index)))
+
     def output(self, index: int) -> str:
         """What `status` shows of the output of your programs on that node, in one line."""
         shown = self.lab.on(index, ["pcmk-kpatch", "status"], check=False).stdout
@@ -167,10 +180,8 @@ class Rollout:
         return self.lab.wait_until(f"the token says {start}", lambda: (t := self.token()).startswith(start) and t, timeout)
 
     def wait_phase(self, index: int, *phases: str, timeout: float = 120) -> str:
-        def phase():
-            run = self.status(index)["local_run"]
-            return run and run["phase"] in phases and run["phase"]
-        return self.lab.wait_until(f"node{index} is in phase {' or '.join(phases)}", phase, timeout, interval=0.1)
+        return self.lab.wait_until(f"node{index} is in phase {' or '.join(phases)}",
+                                   lambda: (phase := self.phase(index)) in phases and phase, timeout, interval=0.1)
 
     def wait_holder_in(self, phase: str, timeout: float = 300) -> int:
         """Waits until the node that holds the token is in that phase, and returns the node.
@@ -178,8 +189,7 @@ class Rollout:
         That may not be the first node that had the token, because a run is refused if the cluster is not idle in time."""
         def holder():
             found = re.match(r"held node=node(\d+)", self.token())
-            run = found and self.status(int(found[1]))["local_run"]
-            return run and run["phase"] == phase and int(found[1])
+            return found and self.phase(int(found[1])) == phase and int(found[1])
         return self.lab.wait_until(f"the node with the token is in phase {phase}", holder, timeout)
 
     def wait_done(self, timeout: float = 240) -> None:

@@ -125,6 +125,9 @@ class KernelRollout(Rollout):
         for index in nodes or self.nodes:
             self.inside[index].install(what)
 
+    def phase(self, index: int) -> str:
+        return (self.status(index)["local_run"] or {"phase": "none"})["phase"]
+
     def working(self, index: int) -> bool:
         return self.lab.on(index, ["systemctl", "is-active", "--quiet", "pcmk-kpatch-run.service"], check=False).ok
 

@@ -12,15 +12,6 @@ def release(request):
     return request.param
 
 
-def check(rollout, index: int = 1) -> tuple:
-    """The exit code, and the findings by their ids."""
-    shown = rollout.lab.on(index, ["pcmk-kpatch", "check", "--json"], check=False, timeout=180)
-    assert shown.exit_code in (0, 1, 2), shown.stderr
-    report = json.loads(shown.stdout)
-    assert shown.exit_code == {"ready": 0, "errors": 2, "warnings": 0}[report["outcome"]]
-    return shown.exit_code, {finding["id"]: finding for finding in report["findings"]}
-
-
 def errors(findings: dict) -> list:
     return [finding for finding in findings.values() if finding["severity"] == "error"]
 
@@ -32,14 +23,14 @@ def fix(rollout, finding: dict) -> None:
 
 
 def test_a_healthy_cluster_has_no_errors(rollout):
-    rollout.lab.wait_until("every node reports its version", lambda: "fleet.product-unknown" not in check(rollout)[1], 60)
+    rollout.lab.wait_until("every node reports its version", lambda: "fleet.product-unknown" not in rollout.check()[1], 60)
     for index in rollout.nodes:
-        assert errors(check(rollout, index)[1]) == []
+        assert errors(rollout.check(index)[1]) == []
 
 
 def test_nothing_is_changed(rollout):
     before = rollout.lab.on(1, ["cibadmin", "--query", "--scope", "configuration"]).stdout
-    check(rollout)
+    rollout.check()
     assert rollout.lab.on(1, ["cibadmin", "--query", "--scope", "configuration"]).stdout == before
 
 
@@ -55,10 +46,10 @@ def test_the_advice_of_check_corrects_the_agents_definition(rollout):
     lab.on(1, "pcs resource update kpatch op monitor interval=1h timeout=60s", timeout=120)
     try:
         lab.wait_until("the cluster is idle", lab.idle)
-        findings = check(rollout)[1]
+        findings = rollout.check()[1]
         assert findings["agent.interval-long"]["severity"] == "warning"
         fix(rollout, findings["agent.interval-long"])
-        assert "agent.interval-long" not in check(rollout)[1]
+        assert "agent.interval-long" not in rollout.check()[1]
     finally:
         lab.on(1, "pcs resource update kpatch op monitor interval=5s timeout=60s", timeout=120)
         lab.wait_until("the agent is started on all nodes again", lambda: lab.idle() and rollout.agents(busy=True) == len(rollout.nodes), 120)
@@ -67,7 +58,7 @@ def test_the_advice_of_check_corrects_the_agents_definition(rollout):
 def test_right_after_the_start_of_the_agent_it_finds_nothing_more_than_later(rollout):
     lab = rollout.lab
     # No vendor supports the kernel of these nodes, for example.
-    lasting = set(check(rollout)[1])
+    lasting = set(rollout.check()[1])
     lab.on(1, "pcs resource disable kpatch-clone", timeout=120)
     rollout.wait_stopped()
     # As on nodes that have never had the agent.

@@ -119,7 +119,7 @@ def test_a_patch_survives_a_reboot_without_kpatch_service(rollout):
     assert not lab.on(2, "systemctl daemon-reload; systemctl cat kpatch.service", check=False).ok
     rollout.install_patch()
     rollout.wait_done()
-    lab.wait_until("the run has ended", lambda: not rollout.status(2)["local_run"])
+    lab.wait_until("the run has ended", lambda: rollout.phase(2) == "none")
     boot = lab.on(2, "cat /proc/sys/kernel/random/boot_id").stdout
     # No run could load it.
     lab.on(1, ["pcmk-kpatch", "hold", "--all"])

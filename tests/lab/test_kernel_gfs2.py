@@ -14,7 +14,6 @@ from kernlab import KernLab
 from nodelab import held
 from rollout import Observer
 from rollout_shared import OTHER, OTHER_POINT, WRITER_PID, SharedRollout
-from test_check import check
 from test_kernel_rollout import boots, fenced, wait_back
 
 pytestmark = pytest.mark.qualify
@@ -79,7 +78,7 @@ def wait_until_patched(rollout, index: int, timeout: float) -> None:
 
 
 def test_it_is_defined_as_check_wants_it(rollout):
-    found = check(rollout)[1]
+    found = rollout.check()[1]
     assert [name for name in found if name.startswith("storage.")] == []
     assert sorted(rollout.locks(1)) == ["data", "lvm_global", "lvm_shared"]
 

@@ -57,7 +57,7 @@ def rollout(two_nodes):
 def end_runs(rollout) -> bool:
     """Aborts the runs, clears the quarantines and resumes the rollout. True if that is all done."""
     lab = rollout.lab
-    running = [index for index in rollout.nodes if phase(rollout, index) not in (None, "acquire")]
+    running = [index for index in rollout.nodes if rollout.phase(index) not in ("none", "acquire")]
     for index in running:
         lab.on(index, ["pcmk-kpatch", "abort"], check=False, timeout=120)
     if running:
@@ -91,7 +91,7 @@ def patch_only(rollout, index: int, soak: str = "1s"):
     rollout.use(soak=soak)
     module = rollout.install_patch(nodes=[index])
     rollout.lab.wait_until(f"the run of node{index} has ended", lambda: (
-        rollout.patched(index) and rollout.token() == "free" and not rollout.status(index)["local_run"] and rollout.lab.idle()), 180)
+        rollout.patched(index) and rollout.token() == "free" and rollout.phase(index) == "none" and rollout.lab.idle()), 180)
     return module
 
 
@@ -104,10 +104,6 @@ def run_on(rollout, index: int, *services: str) -> bool:
 def primaries(lab) -> list:
     return [node.get("name") for resource in lab.crm_mon().iter("resource") if resource.get("role") in ("Promoted", "Master")
             for node in resource.iter("node")]
-
-
-def phase(rollout, index: int):
-    return (rollout.status(index)["local_run"] or {}).get("phase")
 
 
 def insertions(lab, index: int, since: float) -> list:
@@ -238,7 +234,7 @@ def test_a_patch_that_crashes_under_load_never_reaches_the_second_node(rollout, 
     assert run_on(rollout, 2, *SERVICES)
     rollout.use(soak=LONG)
     lab.put_module(2, module)
-    lab.wait_until("node2 waits in its trial, or loads the patch", lambda: insertions(lab, 2, began) or phase(rollout, 2) == "trial", 180)
+    lab.wait_until("node2 waits in its trial, or loads the patch", lambda: insertions(lab, 2, began) or rollout.phase(2) == "trial", 180)
     assert insertions(lab, 2, began) == [], "node2 has loaded the patch without a trial"
     lab.wait_until("the services run on node1", lambda: run_on(rollout, 1, *SERVICES) and lab.idle())
     assert rollout.in_standby() == ["node2"] and rollout.token().startswith("held node=node2 ")
@@ -274,6 +270,25 @@ def test_the_second_node_loads_a_good_patch_after_the_first_has_carried_the_serv
     started = max(at for name in SERVICES for at in operations(lab, 1, "start", name, began))
     assert load["time"] - started >= soak
     assert load["active"] == [] and fenced(lab, began) == []
+
+
+def test_a_service_that_you_restart_between_two_polls_of_the_trial_gets_its_whole_soak(rollout):
+    """Law 12. Only the cluster's history shows that restart."""
+    lab = rollout.lab
+    soak = 20
+    began = time.time()
+    module = patch_only(rollout, 1)
+    rollout.use(soak=f"{soak}s")
+    lab.put_module(2, module)
+    lab.wait_until("node1 carries the services", lambda: any(
+        "waiting until node1 has carried" in text for _, text in messages(lab, 2, "pcmk-kpatch", f"--since=@{began:.6f}")), 180)
+
+    lab.on(2, "systemctl kill --signal=STOP pcmk-kpatch-run; crm_resource --restart --resource db; systemctl kill --signal=CONT pcmk-kpatch-run")
+    rollout.wait_done()
+
+    [load] = insertions(lab, 2, began)
+    _, restarted = operations(lab, 1, "start", "db", began)
+    assert load["time"] - restarted >= soak
 
 
 def test_a_node_that_a_patch_has_crashed_returns_with_the_patch_before(rollout):

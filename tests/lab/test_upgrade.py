@@ -91,7 +91,7 @@ def test_a_halt_a_quarantine_and_the_history_of_the_last_old_node_survive(update
     bad = updates.install_patch()
     token = rollout.wait_token("halted node=node3", 300)
     # Its next run begins at once, and waits.
-    lab.wait_until("node3 has ended its run", lambda: (rollout.status(3)["local_run"] or {}).get("phase") in (None, "acquire"))
+    lab.wait_until("node3 has ended its run", lambda: rollout.phase(3) in ("none", "acquire"))
     lab.wait_until("node3 is in service", lambda: rollout.agents(busy=True) == 3 and lab.idle())
     lab.kernel_reset(3)
     history = runs(lab, 3)

@@ -26,7 +26,7 @@ def loading(rollout):
 
 def finish(rollout: Rollout) -> None:
     rollout.lab.kernel(2, transition="0")
-    rollout.lab.wait_until("the run ended", lambda: rollout.patched(2) and not rollout.status(2)["local_run"], 180)
+    rollout.lab.wait_until("the run ended", lambda: rollout.patched(2) and rollout.phase(2) == "none", 180)
     assert rollout.insertions(2) == 1 and "node2" not in rollout.in_standby()
 
 

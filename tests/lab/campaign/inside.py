@@ -41,7 +41,7 @@ def phase(root=""):
         head = re.match(rb"pcmk-kpatch journal (\d+) (\d+)", data[begin:begin + HEADER])
         if head:
             slots.append((int(head[1]), data[begin + HEADER:begin + HEADER + int(head[2])]))
-    return re.search(rb'"phase": ?"(\w+)"', max(slots)[1])[1].decode() if slots else "damaged"
+    return re.search(rb'"phase": ?"([\w-]+)"', max(slots)[1])[1].decode() if slots else "damaged"
 
 
 def said(wanted):

@@ -12,7 +12,7 @@ from nodelab.errors import LabError
 from rollout import NEWEST_IN_FORCE
 from updates import Updates
 
-from . import conditions, faults, inside, works
+from . import conditions, faults, works
 from .laws import Laws
 from .scenario import Scenario
 
@@ -115,7 +115,7 @@ class Stage:
 
     def phases(self) -> dict:
         """The phase of every node's journal."""
-        return {node: inside.phase(str(self.lab.view(node))) for node in self.lab.running()}
+        return {node: self.rollout.phase(node) for node in self.lab.running()}
 
     def patched(self, node: int) -> bool:
         return self._in_force(self.lab.view(node) / "sys/kernel/livepatch" / self.rollout.module.name)
