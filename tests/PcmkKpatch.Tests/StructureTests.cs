@@ -13,7 +13,6 @@ public sealed class StructureTests
     private const int LongestLine = 120;
     private const int LongestMethod = 50;
     private const int LongestProse = 100;
-    private const int MostFiles = 25;
 
     // Each folder of the core may only use those before it. So every folder can be understood without the later ones.
     private static readonly string[] s_folders =
@@ -133,10 +132,11 @@ public sealed class StructureTests
         Nodes<ClassDeclarationSyntax>().Where(type => type.Identifier.Text == "NodeRun").Select(Where).ToList(),
         Has.Count.EqualTo(1));
 
-    [Test]
-    public void no_folder_is_a_long_flat_list() => Assert.That(
-        s_code.Select(tree => Path.GetDirectoryName(tree.FilePath)!).Where(folder => folder.StartsWith("src/"))
-            .CountBy(folder => folder).Where(folder => folder.Value > MostFiles),
+    [TestCase("src/", 25)]
+    [TestCase("tests/", 35)]
+    public void no_folder_is_a_long_flat_list(string top, int mostFiles) => Assert.That(
+        s_code.Select(tree => Path.GetDirectoryName(tree.FilePath)!).Where(folder => folder.StartsWith(top))
+            .CountBy(folder => folder).Where(folder => folder.Value > mostFiles),
         Is.Empty);
 
     [Test]

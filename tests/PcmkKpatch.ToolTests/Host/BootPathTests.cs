@@ -2,7 +2,7 @@ using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Host;
 
-/// <summary>Each step from the boot loader to Pacemaker. tests/lab/test_boot.py asks a real systemd.</summary>
+/// <summary>Each step from the boot loader to Pacemaker. test_boot.py asks a real systemd.</summary>
 public sealed class BootPathTests
 {
     private const string Config = "/boot/grub/grub.cfg";

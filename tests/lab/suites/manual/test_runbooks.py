@@ -2,16 +2,16 @@
 because one node is removed for good at the end."""
 
 import re
-from pathlib import Path
 
 import pytest
 
 from clusters import brought_up, with_pcsd
 from nodelab import Lab
+from nodelab.inside import CHECKOUT
 from packages import Repository
 from rollout import Rollout
 
-README = Path(__file__).resolve().parent.parent.parent / "README.md"
+README = CHECKOUT / "README.md"
 
 
 @pytest.fixture(scope="module")

@@ -5,9 +5,10 @@ import tempfile
 from pathlib import Path
 
 from nodelab.command import run
+from nodelab.inside import CHECKOUT
 from nodelab.rootfs import UNUSED_IN_DEMO, Tree, core_tree, ensure_tree, node_tree
 
-INSIDE = Path(__file__).resolve().parent.parent / "inside"
+INSIDE = CHECKOUT / "tests/inside"
 
 
 def inside(*arguments, before=()):

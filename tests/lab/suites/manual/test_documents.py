@@ -3,13 +3,13 @@ another test runs, and commands that cannot run here. A test at the end fails if
 
 import re
 import shlex
-from pathlib import Path
 
 import pytest
 
 import documents
 from clusters import brought_up, with_pcsd
 from nodelab import Lab
+from nodelab.places import SOURCE
 from rollout import Rollout
 
 # Commands that another test runs: its file, and the command as written in that file.
@@ -270,4 +270,4 @@ def test_the_lists_have_nothing_that_no_document_has(typist):
     assert [text for text in ELSEWHERE if text not in typist.written] == []
     assert [pattern for pattern in NOT_HERE if not any(re.fullmatch(pattern, text) for text in typist.written)] == []
     for file, command in ELSEWHERE.values():
-        assert words_of(command) in words_of((Path(__file__).parent / file).read_text()), f"{file} does not run: {command}"
+        assert words_of(command) in words_of(next(SOURCE.rglob(file)).read_text()), f"{file} does not run: {command}"

@@ -5,13 +5,12 @@ import importlib.util
 import json
 import shutil
 import subprocess
-from pathlib import Path
 
 import pytest
 
+from nodelab.inside import CHECKOUT
 from nodelab.network import address
 
-TOP = Path(__file__).resolve().parents[2]
 FOLDER = "/var/lib/prometheus/node-exporter"
 FILE = f"{FOLDER}/pcmk-kpatch.prom"
 ASK = ("import sys, urllib.request as r, urllib.parse as p; "
@@ -66,7 +65,7 @@ def prometheus(rollout):
     folder = lab.disk(1) / "root/prometheus"
     folder.mkdir(exist_ok=True)
     shutil.copy("/usr/bin/prometheus", lab.disk(1) / "usr/local/bin")
-    shutil.copy(TOP / "rpm/dist/usr/share/pcmk-kpatch/prometheus/pcmk-kpatch.rules.yml", folder)
+    shutil.copy(CHECKOUT / "rpm/dist/usr/share/pcmk-kpatch/prometheus/pcmk-kpatch.rules.yml", folder)
     targets = ", ".join(f"{{targets: ['{address(i)}:9100'], labels: {{instance: node{i}}}}}" for i in rollout.nodes)
     (folder / "prometheus.yml").write_text(SETTINGS % targets)
     lab.on(1, ["systemd-run", "--quiet", "--unit=lab-prometheus", "prometheus", "--config.file=/root/prometheus/prometheus.yml",
@@ -81,7 +80,7 @@ def prometheus(rollout):
 
 
 def dashboard_queries() -> list:
-    loader = importlib.machinery.SourceFileLoader("dashboard", str(TOP / "tests/dashboard"))
+    loader = importlib.machinery.SourceFileLoader("dashboard", str(CHECKOUT / "tests/dashboard"))
     module = importlib.util.module_from_spec(importlib.util.spec_from_loader("dashboard", loader))
     loader.exec_module(module)
     return module.queries(json.loads(module.DASHBOARD.read_text()))

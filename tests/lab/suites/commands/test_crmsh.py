@@ -1,13 +1,13 @@
 """The agent with crmsh, using the commands of docs/configuration.md: define, change and remove it, and a rollout."""
 
 import re
-from pathlib import Path
 
 import pytest
 
 from clusters import PARAMETERS
+from nodelab.inside import CHECKOUT
 
-CONFIGURATION = Path(__file__).resolve().parents[2] / "docs/configuration.md"
+CONFIGURATION = CHECKOUT / "docs/configuration.md"
 
 
 def documented():
