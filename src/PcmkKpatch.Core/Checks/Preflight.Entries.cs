@@ -38,9 +38,7 @@ public sealed partial record Preflight
             || TrialSubject.Of(Work) is not { } wanted || Ports.Host.IsDebugStart)
             return TimeSpan.Zero;
         var planner = new TrialPlanner(Cluster, Ports.Trials.ReadHistories());
-        return planner.FindSubject(Node, wanted, isKernelNew: Work.LeavesCluster) is null
-            ? TimeSpan.Zero
-            : Policy.Soak;
+        return planner.FindSubjects(Node, wanted, isKernelNew: Work.LeavesCluster).Count * Policy.Soak;
     }
 
     // The closed window ends the list. So ask the later checks now: you can fix what they find before the window opens.

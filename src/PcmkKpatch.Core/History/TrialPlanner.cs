@@ -9,16 +9,25 @@ namespace PcmkKpatch.Core.History;
 public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> histories)
 {
     /// <summary>
-    /// What other nodes have got before this one. Null if it is the first. If the others have the new kernel without
-    /// its patch, this node is the first with the patch.
+    /// What other nodes have got before this one: the most that any of them has, and then each part that further nodes
+    /// have, such as the new kernel without its patch. Each gets a trial. Empty if this node is the first.
     /// </summary>
-    public TrialSubject? FindSubject(string node, TrialSubject wanted, bool isKernelNew)
+    public IReadOnlyList<TrialSubject> FindSubjects(string node, TrialSubject wanted, bool isKernelNew)
     {
         TrialSubject[] whole = isKernelNew ? [wanted, wanted with { Patch = null }] : [wanted];
         // The first node of an update may get a patch or a kernel that another node has got without it.
         var parts = whole.Where(subject => subject.Update is not null).Select(subject => subject with { Update = null })
             .Where(part => view.Node(node) is not { } own || !part.IsPublishedBy(own));
-        return whole.Concat(parts).FirstOrDefault(subject => FindPatched(node, subject).Count > 0);
+        var (subjects, nodes) = (new List<TrialSubject>(), new HashSet<string>());
+        foreach (var subject in whole.Concat(parts))
+        {
+            var patched = FindPatched(node, subject);
+            if (!nodes.IsSupersetOf(patched))
+                subjects.Add(subject);
+            nodes.UnionWith(patched);
+        }
+
+        return subjects;
     }
 
     /// <summary>
@@ -71,7 +80,9 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
         var state = NodeState.Parse(node.State);
         var isSilent = node[AttributeNames.Kernel].Length == 0;
         var mayBeLate = isSilent || state.RunPhase is not null || state.Word == Verdict.Patched.Word();
-        if (!mayBeLate || FindLastRun(node.Name) is not { IsGood: true } last)
+        // A run that has failed may have left its change. Without the agent, a node that is in service never tells.
+        var mayBeLeft = isSilent && !node.Standby && !CanAnswer(view, node.Name);
+        if (!mayBeLate || FindLastRun(node.Name) is not { } last || !(last.IsGood || mayBeLeft))
             return false;
         return last.Kernel is null
             ? isSilent && subject.Patch is null

@@ -38,16 +38,27 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
             return null;
         var planner = new TrialPlanner(view, Ports.Trials.ReadHistories());
         var passed = run.Trial is { Step: TrialStep.Passed } ? run.Trial : null;
-        if (planner.FindSubject(run.Node, wanted, run.Work.LeavesCluster) is not { } subject)
-            return passed;
-        passed = passed?.Subject == subject ? passed : null;
+        var subjects = planner.FindSubjects(run.Node, wanted, run.Work.LeavesCluster);
+        // They are tried in their order. Only a drain that comes after a trial begins that order again.
+        var reached = run.Phase == Phase.Gate || passed is { IsDrained: true } ? run.Trial?.Subject : null;
+        if (subjects.Contains(reached))
+            subjects = [.. subjects.SkipWhile(subject => subject != reached)];
+        var needed = subjects.Select(subject => FindNeeded(run, view, planner, subject, willMove));
+        return needed.FirstOrDefault(trial => trial is not null) ?? passed;
+    }
+
+    // Null if the nodes that have this need no trial, or no further one.
+    private Trial? FindNeeded(
+        Run run, ClusterView view, TrialPlanner planner, TrialSubject subject, Func<bool> willMove)
+    {
+        var passed = run.Trial is { Step: TrialStep.Passed } last && last.Subject == subject ? last : null;
         var nodes = planner.FindPatched(run.Node, subject);
         var hasTrials = run.Policy.HasTrials(run.Work.LeavesCluster);
         var load = new ServiceLoad(view, nodes).List();
         var isUntried = hasTrials && load.Except(passed?.Services ?? []).Any() && !planner.HasPassed(subject, load);
         var isDrained = hasTrials && willMove();
         if (!isUntried && !isDrained && (passed is not null || !planner.IsSoakOwed(run.Node, subject)))
-            return passed;
+            return null;
         if (run.Trial is { Step: TrialStep.Watched } same && same.Subject == subject && same.Nodes.SequenceEqual(nodes))
             return same.IsDrained == isDrained ? same : same with { IsDrained = isDrained };
         List<Carrier> carriers = [.. nodes.Select(node => new Carrier(node, TrialPlanner.CanAnswer(view, node)))];
@@ -106,7 +117,7 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
         if (trial.Step == TrialStep.Carrying)
             return Carry(run, trial, carried);
         var open = silent[true].Concat(silent[false].Where(node => !HasSurvivedSilently(trial, node)));
-        return open.FirstOrDefault() is { } first ? WaitForAnswer(run, first) : EndTrial(run);
+        return open.FirstOrDefault() is { } first ? WaitForAnswer(run, first) : EndTrial(run, view);
     }
 
     // Each step that waits for answers has a new question. Returns the last answer of each node to this run.
@@ -179,13 +190,13 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
         && Now.Uptime - trial.Since > time + ShortWait;
 
     // The trial does not count for drain_timeout.
-    private Outcome EndTrial(Run run)
+    private Outcome EndTrial(Run run, ClusterView view)
     {
         var passed = run.Trial! with { Step = TrialStep.Passed };
         Ports.Trials.Send("");
         var time = Elapsed(run);
         run = run with { Trial = passed, TrialTime = run.TrialTime + time, DrainSince = run.DrainSince + time };
-        var next = passed.IsDrained ? ContinueToChanges(run) : GoTo(run, Phase.Gate);
+        var next = passed.IsDrained ? WaitAfterDrain(run, view) ?? ContinueToChanges(run) : GoTo(run, Phase.Gate);
         return next with { Message = $"the trial is over: {passed.Describe()}" };
     }
 

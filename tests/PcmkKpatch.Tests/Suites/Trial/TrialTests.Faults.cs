@@ -97,6 +97,19 @@ public sealed partial class TrialTests
     }
 
     [Test]
+    public void a_node_that_has_kept_the_patch_of_its_failed_run_is_tried_also_without_its_agent()
+    {
+        var story = Begin();
+        story.AtPhase(story.A, Phase.Soak, world => world.Admin.Abort(story.A)).UntilFirstRunEnded();
+        story.AtPhase(story.B, Phase.Drain, world => world.Admin.Pin(SimResources.Agent, story.B));
+
+        story.World.Admin.Resume();
+        story.Until(() => story.B.Disk.Last is not null, "the run of the second node ends");
+
+        Assert.That(story.B.Disk.Last!.TrialTime, Is.AtLeast(s_policy.Soak));
+    }
+
+    [Test]
     public void a_patched_node_without_its_agent_only_has_to_stay_a_member([Values] bool panics)
     {
         var story = Begin(load: panics ? LoadOutcome.PanicUnderLoad : LoadOutcome.Accept);

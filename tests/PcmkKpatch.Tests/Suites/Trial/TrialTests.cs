@@ -269,6 +269,32 @@ public sealed partial class TrialTests
     }
 
     [Test]
+    public void a_node_with_the_new_kernel_but_without_its_patch_has_a_trial_of_its_own([Values] bool drainMoves)
+    {
+        var story = Story.WithNewKernel(new() { Policy = s_policy with { Reboot = KernelReboot.Yes } });
+        var last = story.World.Nodes[2];
+        story.A.Disk.InstalledForNewer = null;
+        story.World.Admin.Disable("app");
+        story.World.Admin.Pin("vip", story.A);
+        story.World.Admin.Disable("vip");
+        story.World.Admin.Demote("db");
+        story.World.Admin.Hold(last);
+        story.Until(() => story.B.Disk.Last is not null, "two nodes are rebooted");
+        story.World.Admin.Enable("vip");
+        story.World.Admin.Pin("app", drainMoves ? last : story.B);
+        story.World.Admin.Enable("app");
+        story.Until(() => story.World.Nodes.Exists(node => node.Carries("app")), "it runs");
+        story.World.Admin.Configure("lets it move", c => c with { Bans = [("app", story.A.Name)] });
+        story.World.Admin.ClearHold(last);
+
+        story.Until(() => last.Disk.Last is not null, "the last node is rebooted", TimeSpan.FromMinutes(10));
+
+        Assert.That(last.Disk.Last!.Trial!.Subject, Is.EqualTo(new TrialSubject(SimKernel.NewerRelease, Patch: null)));
+        Assert.That(last.Disk.Last.Trial.Services, Does.Contain("vip"));
+        Assert.That(last.Disk.Last.TrialTime, Is.AtLeast(2 * s_policy.Soak));
+    }
+
+    [Test]
     public void a_soak_that_you_have_aborted_is_made_up_for_before_the_next_load()
     {
         var story = Begin(policy: s_policy with { Drain = DrainMode.None });
