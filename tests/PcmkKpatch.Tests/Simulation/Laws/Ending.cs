@@ -102,7 +102,8 @@ internal static class Ending
             var isReported = WaitsForItsAgent(world, token) || (node.IsStandbyRestored && IsWithoutAgent(node));
             if (partition.Cib.StandbyOf(node.Name).IsOurs && !parked && !isReported)
                 return $"{node} is left in our standby; the token says '{token}'";
-            if (parked && token.IsHeldOn(node.Name) && CouldLoseAllServices(world, node, partition))
+            if (parked && token.IsHeldOn(node.Name) && CouldLoseAllServices(world, node, partition)
+                && !WaitsForRoom(node))
                 return $"{node} has failed, and keeps its services: {node.Worker.LastMessage}";
             if (node.KeptAway.Count > 0)
                 return $"{string.Join(", ", node.KeptAway)} is still kept away from {node}";
@@ -129,15 +130,20 @@ internal static class Ending
         };
     }
 
-    // Law 10. With a shared file system, a drain has risks of its own.
+    // Law 10. With a shared file system, a drain has risks of its own. And nothing shows that a slow stop was fixed.
     private static bool CouldLoseAllServices(World world, SimNode node, Partition partition)
     {
         var here = world.Cluster.Resources.FindWanted(partition).Where(one => node.Carries(one.Id)).ToList();
         return here.Count > 0 && !world.Options.Shared && !partition.Cib.StandbyOf(node.Name).IsPrevented
             && node.Disk.Journal!.Verdict != Verdict.JournalLost
+            && !node.Disk.Journal.WhyServicesStay.Contains("s: still active here: ", StringComparison.Ordinal)
             && here.TrueForAll(one => partition.Members.Exists(
                 other => other != node && SimResources.MayStart(partition, other, one)));
     }
+
+    // The disk is full, and more services run than when the token was taken. No drain begins without its journal.
+    private static bool WaitsForRoom(SimNode node) =>
+        node.Runtime.RequiredAction?.Contains("run.journal: ", StringComparison.Ordinal) == true;
 
     // Law 12: the probation continues while another node is still to get the patch. Only the agent starts the worker
     // that ends it. A node without the agent publishes nothing, so nobody can know that it has the patch already.
