@@ -188,7 +188,7 @@ unit: ## run all unit tests with a part of the simulated clusters; takes a few m
 	@PCMK_KPATCH_WORLDS=250 PCMK_KPATCH_EVERY=120 DOTNET_TC_CallCountingDelayMs=0 \
 	    dotnet tests/PcmkKpatch.Tests/bin/Release/net11.0/PcmkKpatch.Tests.dll --settings tests/nunit.runsettings --filter 'TestCategory!=Tool'
 
-test: ## run some tests of each kind, with real clusters and a real kernel; the last line is the summary
+test: ## run some tests of each kind, also on real clusters; the last line is the summary
 	@tests/run gate
 
 test-all: ## run the whole suite. ONLY="test_hook.py -k apt" chooses tests, as for pytest
@@ -233,7 +233,7 @@ reference: ## write docs/reference.md from the code
 formats: can-run-tools ## write the sample of each stored format that has a new number; never changes a sample
 	@PCMK_KPATCH_REFRESH=1 tests/inside tools dotnet run --project tests/PcmkKpatch.ToolTests -c Release -- --filter FullyQualifiedName~WrittenFormatTests
 
-reliability: ## write docs/dev/figures.md with the results of the simulation and of the fault campaign
+reliability: ## write docs/dev/figures.md from the last runs of "make test-all" and "make qualify"
 	@tests/reliability
 
 # The programs, installed as on a node.

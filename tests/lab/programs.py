@@ -8,6 +8,7 @@ import subprocess
 from dataclasses import dataclass, field, replace
 
 from nodelab.inside import CHECKOUT, MARK
+from nodelab.places import state_folder
 
 # The tools' tests run commands like `hold --all`. With a network and a /dev/shm of their own, they cannot reach a cluster
 # that runs on this machine.
@@ -99,5 +100,5 @@ PROGRAMS = (
     Program("tools-forky", tools_of("forky")),
     Program("tools-trixie", tools_of("trixie"), "qualify"),
     Program("tools-sid", tools_of("sid"), "qualify"),
-    Program("simulation", unit("TestCategory!=Tool"), "qualify"),
+    Program("simulation", unit("TestCategory!=Tool"), "qualify", {"PCMK_KPATCH_FIGURES": str(state_folder() / "simulation.json")}),
 )

@@ -7,7 +7,7 @@ namespace PcmkKpatch.Tests.Suites;
 /// <summary>
 /// Two faults in one run, at each pair of its port calls. The second one hits the recovery from the first, or the next
 /// run. Every pair of fault kinds occurs at thousands of places, but not at all of them. By default, only every eighth
-/// pair is tested, and even fewer by "make test" and "make unit". "make pairs" and "make reliability" test all of them.
+/// pair is tested, and even fewer by "make test" and "make unit". "make pairs" tests all of them.
 /// </summary>
 [Category("Long")]
 public sealed class FaultPairTests

@@ -97,6 +97,16 @@ public sealed partial class TrialTests
     }
 
     [Test]
+    public void if_you_abort_the_waiting_run_its_node_returns_unpatched()
+    {
+        var story = InTrial();
+
+        story.World.Admin.Abort(story.B);
+
+        ExpectEndOfB(story.UntilEnded(), Verdict.Aborted, TokenState.Halted);
+    }
+
+    [Test]
     public void a_node_that_has_kept_the_patch_of_its_failed_run_is_tried_also_without_its_agent()
     {
         var story = Begin();
