@@ -92,8 +92,13 @@ internal sealed class EvacuationSteps(RunContext context) : PhaseSteps(context)
         run = run with { IsStandbyPending = false, WhyServicesStay = reason };
         if (verdict != Verdict.DrainFailed)
             return new Outcome.Jump(run with { Evacuation = Evacuation.Due }, Phase.Parked, IsWaiting: true);
-        run = run with { Evacuation = Evacuation.Failed, FailedEvacuations = run.FailedEvacuations + 1 };
-        return GoTo(run, Phase.Parked);
+        run = run with { FailedEvacuations = run.FailedEvacuations + 1 };
+        // If nothing has failed or was too slow, a service had no place, as after a ban. The scheduler knows when it
+        // has one again.
+        bool HasNothingFailed() => !Ports.Cluster.Read(asksDc: false).Failures.Except(run.FailureBaseline!).Any();
+        return !IsOverdue(run) && Fact.IsTrue(HasNothingFailed)
+            ? new Outcome.Jump(run with { Evacuation = Evacuation.Due }, Phase.Parked, IsWaiting: true)
+            : GoTo(run with { Evacuation = Evacuation.Failed }, Phase.Parked);
     }
 
     // The same cluster would fail again, and each try interrupts the services. So wait until a member has left, joined

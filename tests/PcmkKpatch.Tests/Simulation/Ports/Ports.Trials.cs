@@ -23,7 +23,8 @@ internal sealed partial class SimPorts
         "Trials.ReadStarts",
         () => node.Partition is null
             ? throw new ToolFailedException("cibadmin", 102, "no cluster on this node")
-            : [.. instances.SelectMany(one => one.Nodes, (one, on) => $"{one.Id} {on} {world[on].Starts[one.Id]}")]);
+            : [.. instances.SelectMany(
+                one => one.Nodes, (one, on) => $"{one.Id} {on} {world[on].Starts.GetValueOrDefault(one.Id)}")]);
 
     bool? ITrials.Monitor(ResourceView resource, TimeSpan limit)
     {

@@ -113,6 +113,22 @@ public sealed class BadChangeTests
     }
 
     [Test]
+    public void a_ban_that_ends_an_evacuation_only_postpones_it_until_you_have_lifted_the_ban()
+    {
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
+        story.When(
+            call => call.Node.Disk.Journal is { Evacuation: Evacuation.Begun, Phase: Phase.Drain },
+            world => world.Admin.Pin("db", story.A));
+        story.Until(() => story.Token.Reason.Contains("db did not start"), "its drain fails", s_long);
+        story.World.Run(s_long);
+        Assert.That((story.A.Carries("db"), story.A.Disk.Journal!.FailedEvacuations), Is.EqualTo((true, 1)));
+
+        story.World.Admin.UndoConfiguration();
+
+        ExpectRefuge(story, bad, "app", isParked: true);
+    }
+
+    [Test]
     public void a_failure_timeout_repeats_a_failed_evacuation_ever_more_rarely()
     {
         var story = FailEvacuation();
