@@ -89,7 +89,7 @@ internal sealed class EvacuationSteps(RunContext context) : PhaseSteps(context)
     {
         if (verdict == Verdict.TakenAway && HasToken(run))
             return ReturnToService(run with { Reason = $"{run.Reason}; then {reason}" });
-        run = run with { IsStandbyPending = false, WhyServicesStay = reason };
+        run = run with { WhyServicesStay = reason };
         if (verdict != Verdict.DrainFailed)
             return new Outcome.Jump(run with { Evacuation = Evacuation.Due }, Phase.Parked, IsWaiting: true);
         run = run with { FailedEvacuations = run.FailedEvacuations + 1 };

@@ -210,6 +210,20 @@ public sealed class BadChangeTests
         Assert.That((story.InOurStandby(story.A), story.Token.State), Is.EqualTo((false, TokenState.Halted)));
     }
 
+    [Test]
+    public void an_abort_of_an_evacuation_waits_for_a_standby_that_is_written_late()
+    {
+        var policy = Timing.Policy with { Drain = DrainMode.None };
+        var story = new Story(new WorldOptions { Policy = policy, StandbyLag = TimeSpan.FromSeconds(3) });
+        story.A.NextLoad = LoadOutcome.WarnInSoak;
+        story.UntilReported(story.A, "putting nodea in standby");
+
+        story.World.Admin.Abort(story.A);
+
+        story.UntilEnded().ExpectEnd(Verdict.Unhealthy, TokenState.Halted);
+        Assert.That(story.InOurStandby(story.A), Is.False);
+    }
+
     [TestCase(Phase.Standby)]
     [TestCase(Phase.Confirm)]
     public void no_service_is_kept_away_for_good_if_the_cluster_never_gets_idle(Phase phase)
