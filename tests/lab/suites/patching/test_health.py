@@ -93,9 +93,12 @@ def test_a_ticket_stays_granted_when_a_passive_node_joins_again(rollout, ending)
         rollout.install_patch(nodes=[passive])
         if ending == "parked":
             lab.wait_until("the run tells you to reboot", lambda: "systemctl reboot" in rollout.journal(passive)[length:], 180)
+            # Its request for a probe is its last write, and resets the count for a moment.
+            lab.wait_until("the agent was probed there", lambda: lab.idle() and any(
+                "is parked" in failure.get("exitreason", "") for failure in lab.crm_mon().iter("failure")))
             # With a low count, the join is a race, and the ticket may survive by chance.
-            version = ElementTree.fromstring(lab.on(dc, ["cibadmin", "--query", "--no-children"]).stdout)
-            assert int(version.get("num_updates")) >= 10000
+            lab.wait_until("the CIB has many updates", lambda: int(ElementTree.fromstring(
+                lab.on(dc, ["cibadmin", "--query", "--no-children"]).stdout).get("num_updates")) >= 10000, 10)
             lab.on(passive, ["systemctl", "--no-block", "reboot"])
         rollout.wait_token("halted", 300)
         lab.wait_until("the node is back", lambda: lab.online(passive) and lab.idle(), 180)
