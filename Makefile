@@ -221,7 +221,7 @@ fuzz: ## fuzz our own parsers, FUZZ_SECONDS (default 120) each; needs afl++
 replay: ## simulate the cluster of SEED again, and print everything that happens
 	PCMK_KPATCH_SEED=$(SEED) $(SIMULATION) FullyQualifiedName=PcmkKpatch.Tests.Suites.RandomWorldTests.replay
 
-pairs: ## simulate runs in which two calls fail, for every pair of calls: about an hour
+pairs: ## simulate runs in which two calls fail, for every pair of calls: about 20 minutes
 	PCMK_KPATCH_PAIRS=all $(SIMULATION) FullyQualifiedName~PairTests
 
 transcripts: ## update the transcripts of the simulated stories; check them with git diff
