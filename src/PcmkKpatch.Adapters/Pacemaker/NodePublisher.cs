@@ -9,6 +9,9 @@ internal sealed class NodePublisher(IHost host) : IPublisher
 
     public bool IsIdle() => PacemakerCluster.IsIdle();
 
+    public NodeState ReadState() =>
+        NodeState.Parse(NodeAttributes.Read(AttributeNames.State).GetValueOrDefault(host.Node, ""));
+
     public void Forget() => NodeAttributes.Forget();
 
     public void NoteRestart()

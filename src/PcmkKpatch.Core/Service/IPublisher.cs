@@ -12,6 +12,9 @@ public interface IPublisher
     /// <summary>The DC has nothing to do. This implies that the node has joined.</summary>
     bool IsIdle();
 
+    /// <summary>What the other nodes read about this one now.</summary>
+    NodeState ReadState();
+
     /// <summary>Publishes only what the node is doing.</summary>
     void Publish(NodeState state, Func<bool> onlyIf);
 

@@ -165,7 +165,9 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         _doneSince = isComplete ? null : since;
         if (!isComplete)
             return times.PauseToPublish;
-        return _isTrialExpected || IsNeededAgain() ? TimeSpan.Zero : null;
+        if (_isTrialExpected || IsNeededAgain())
+            return TimeSpan.Zero;
+        return _publishing.MayShowRun && Fact.IsTrue(_process.MayClusterRun) ? times.LongestPause : null;
     }
 
     // While this worker was publishing, the agent did not start another one. Our standby may have come back since

@@ -16,8 +16,12 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
     /// <summary>False while the last step waits until the cluster is idle.</summary>
     public bool IsComplete => _unpublished is null;
 
+    /// <summary>False when this node is known not to say that it is in a run. The others would wait for it.</summary>
+    public bool MayShowRun { get; private set; } = true;
+
     public void Publish(StepResult step)
     {
+        MayShowRun |= step.Run is { Phase: not Phase.Acquire };
         // The cluster is stopped on this node.
         if (step.Run?.Update is { IsAway: true })
             return;
@@ -25,6 +29,8 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
         Try(() => PublishRecords(step));
         Try(() => PublishState(step));
         Try(() => PublishProgress(step));
+        if (MayShowRun && (step.After is null || step.Run is null or { Phase: Phase.Acquire }))
+            Try(ReplaceEndedRun);
     }
 
     public void PublishAgain()
@@ -87,6 +93,18 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
         // Other nodes wait for it.
         if (isInRun)
             _publisher.Publish(state, onlyIf: _publisher.HasJoined);
+    }
+
+    // The result of a run is lost if attrd fails or the worker is killed. The agent cannot make up for that while it is
+    // stopped, or while a worker runs.
+    private void ReplaceEndedRun()
+    {
+        MayShowRun = _publisher.ReadState().RunPhase is not (null or Phase.Acquire);
+        if (!MayShowRun)
+            return;
+        _publisher.Forget();
+        var result = ports.Journal.ReadLast() is { } last ? NodeState.After(last) : NodeState.Idle;
+        _publisher.Publish(result, onlyIf: _publisher.HasJoined);
     }
 
     private bool PublishAllIfIdle(NodeState state)

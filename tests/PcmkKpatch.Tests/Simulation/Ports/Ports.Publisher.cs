@@ -11,6 +11,8 @@ internal sealed partial class SimPorts : IPublisher, IQuarantineRecords
     bool IPublisher.IsIdle() => Call(
         "Publisher.IsIdle", () => node is { Joined: true, Partition: { } there } && world.Cluster.IsDcIdle(there));
 
+    NodeState IPublisher.ReadState() => Call("Publisher.ReadState", () => NodeState.Parse(node.StateAttribute ?? ""));
+
     void IPublisher.Publish(NodeState state, Func<bool> onlyIf)
     {
         var text = state.ToAttribute();

@@ -34,6 +34,25 @@ public sealed class WorkerCycleTests
         story.UntilFirstRunEnded().ExpectEnd(Verdict.Patched, TokenState.Free);
     }
 
+    [TestCase(false, TestName = "a_result_that_was_not_published_is_published_in_your_standby")]
+    [TestCase(true, TestName = "the_next_worker_publishes_a_result_that_was_lost")]
+    public void a_result_that_was_not_published_is_published_later(bool isKilled)
+    {
+        var story = PatchingUntil(Phase.Confirm);
+        story.A.FailingTool = ("Publisher.", TimeSpan.MaxValue);
+        story.UntilFirstRunEnded();
+        story.World.Admin.StandbyOn(story.A);
+        story.World.RunUntil(() => false, TimeSpan.FromMinutes(3));
+        Assert.That(NodeState.Parse(story.A.StateAttribute!).RunPhase, Is.Not.Null);
+
+        story.A.FailingTool = null;
+        if (isKilled)
+            story.When(call => call.Port == "Publisher.ReadState" && call.Node == story.A, (_, _) => Fault.CrashBefore);
+
+        story.Until(() => story.A.StateAttribute == Verdict.Patched.Word(), "the result is published");
+        story.Until(() => !story.A.Worker.Runs, "the worker has ended");
+    }
+
     [Test]
     public void an_upgraded_worker_finishes_its_run_but_begins_no_other()
     {
