@@ -11,6 +11,9 @@ internal static class OperationHistory
     private const string Promote = "promote";
     private const string Demote = "demote";
     private const string Arrival = "migrate_from";
+    private const string Monitor = "monitor";
+    private const string Running = "0";
+    private const string Promoted = "8";
 
     /// <summary>
     /// Finds the resources that stopped on one node and then started on another one, or were promoted there. The
@@ -59,7 +62,7 @@ internal static class OperationHistory
         return
         [
             .. from operation in ReadAll(cib)
-               where operation.Name is Start or Promote or Arrival
+               where operation.Name is Start or Promote or Arrival or Monitor
                where wanted.Contains((operation.Resource, operation.Node))
                select $"{operation.Resource} {operation.Node} {operation.Ended.ToUnixTimeMilliseconds()}",
         ];
@@ -102,9 +105,9 @@ internal static class OperationHistory
     private static Operation? Read(XmlReader element, string resource, string node)
     {
         var name = element.GetAttribute("operation");
-        var isProbe = name == "monitor" && element.GetAttribute("interval") == "0";
+        var isProbe = name == Monitor && element.GetAttribute("interval") == "0";
         if ((name is not (Start or Stop or Promote or Demote or Arrival) && !isProbe)
-            || element.GetAttribute("rc-code") != "0"
+            || element.GetAttribute("rc-code") is not (Running or Promoted)
             || !long.TryParse(element.GetAttribute("last-rc-change"), CultureInfo.InvariantCulture, out var began)
             || !long.TryParse(element.GetAttribute("exec-time"), CultureInfo.InvariantCulture, out var milliseconds))
             return null;

@@ -18,8 +18,8 @@ public interface ITrials
     void WriteNotes(TrialNotes notes);
 
     /// <summary>
-    /// A text for the last start or promotion of each of these instances, if the cluster remembers one. The next one
-    /// has another text.
+    /// A text for the last start or promotion of each of these instances, or for the probe that has replaced it
+    /// after a cleanup. The next one has another text.
     /// </summary>
     IReadOnlyList<string> ReadStarts(IReadOnlyList<ResourceView> instances);
 

@@ -59,6 +59,18 @@ public sealed class OperationHistoryTests
         Assert.That(added.Count(), Is.EqualTo(isNew ? 1 : 0));
     }
 
+    [TestCase(0, true)]
+    [TestCase(8, true)]
+    [TestCase(7, false)]
+    public void a_probe_that_finds_it_running_may_hide_a_start(int exitCode, bool isNew)
+    {
+        var before = ReadStarts(Operation("n1", "vip", "start", 0, 900));
+
+        var added = ReadStarts(Operation("n1", "vip", "monitor", 30, 20, exitCode)).Except(before);
+
+        Assert.That(added.Count(), Is.EqualTo(isNew ? 1 : 0));
+    }
+
     private static IReadOnlyList<Downtime> Read(params string[] states)
     {
         using var cib = Open(states);
@@ -77,7 +89,7 @@ public sealed class OperationHistoryTests
         string node, string resource, string name, int after, int milliseconds, int exitCode = 0)
     {
         var operation = $"<lrm_rsc_op operation=\"{name}\" rc-code=\"{exitCode}\" last-rc-change=\"{Began + after}\" "
-            + $"exec-time=\"{milliseconds}\"/>";
+            + $"exec-time=\"{milliseconds}\" interval=\"0\"/>";
         return $"<node_state uname=\"{node}\"><lrm><lrm_resources><lrm_resource id=\"{resource}\">{operation}"
             + "</lrm_resource></lrm_resources></lrm></node_state>";
     }

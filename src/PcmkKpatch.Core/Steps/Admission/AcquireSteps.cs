@@ -12,7 +12,8 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
     // late that it loses its turn.
     private static readonly TimeSpan s_windowPoll = TimeSpan.FromSeconds(30);
 
-    // A change of the token ends each wait. So this only matters if Pacemaker has stopped writing its CIB to the disk.
+    // A change of the token ends each wait. So this only matters if Pacemaker has stopped writing its CIB to the disk,
+    // and for the first question of a trial, which a waiting node may answer that much later.
     private static readonly TimeSpan s_tokenPoll = TimeSpan.FromSeconds(10);
 
     private EvacuationSteps EvacuationSteps => new(Context);

@@ -174,7 +174,8 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
             return Wait(run, left < IdlePoll ? left : IdlePoll, message);
         }
 
-        // You may have restarted a service between two polls, or moved it from one changed node to another.
+        // You may have restarted a service between two polls, or moved it from one changed node to another. A cleanup
+        // hides that, and a failure too, so it counts as a restart.
         var starts = ReadStarts(carried);
         return starts.Except(trial.Starts).Any()
             ? AtStep(run, trial with { Starts = starts }, TrialStep.Carrying)
