@@ -23,11 +23,6 @@ internal static class FailedAction
         File.Delete(Paths.Degraded);
     }
 
-    // The controller answers before it sets the property: notify_deleted() in daemons/controld/controld_execd.c. So the
-    // version is raised once more, which first waits for another answer of that controller.
-    private static void Run(string what, string resource)
-    {
-        CibWriter.Run("crm_resource", [what, $"--resource={resource}", $"--node={CrmNode.LocalName()}"]);
-        _ = Attempt.Run(CibWriter.BumpVersion);
-    }
+    private static void Run(string what, string resource) =>
+        CibWriter.DeleteHistory(what, $"--resource={resource}", $"--node={CrmNode.LocalName()}");
 }

@@ -43,15 +43,8 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
     }
 
     /// <summary>Deletes the history of a resource on a node. The cluster then probes the resource there.</summary>
-    public static void Refresh(string resource, string node)
-    {
-        string[] arguments = ["--refresh", "--resource", resource, "--node", node];
-        var answer = CibWriter.TryRun("crm_resource", arguments);
-        // If it could not do that, its exit code may still be 0: refresh_resource() in tools/crm_resource.c.
-        var isFailed = (answer.Output + answer.Errors).Contains("unable to clean", StringComparison.OrdinalIgnoreCase);
-        if (isFailed || answer.ExitCode != 0)
-            throw Tool.Failed("crm_resource", arguments, answer);
-    }
+    public static void Refresh(string resource, string node) =>
+        CibWriter.DeleteHistory("--refresh", "--resource", resource, "--node", node);
 
     /// <summary>
     /// Asks the DC before and after crm_mon. Otherwise a resource that moved meanwhile could be shown as stopped in a

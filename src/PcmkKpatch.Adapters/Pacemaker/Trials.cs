@@ -48,5 +48,5 @@ internal sealed class Trials : ITrials
             Tool.Run("attrd_updater", [$"--node={node}", $"--name=fail-count-{resource}#{Own}_0", "--update=INFINITY"]);
     }
 
-    public void EndKeepAway() => CibWriter.Run("crm_resource", ["--cleanup", $"--operation={Own}", "--interval=0"]);
+    public void EndKeepAway() => CibWriter.DeleteHistory("--cleanup", $"--operation={Own}", "--interval=0");
 }

@@ -36,6 +36,20 @@ internal static class CibWriter
         return answer;
     }
 
+    /// <summary>Has crm_resource clean up or refresh resources. That also sets the property last-lrm-refresh.</summary>
+    /// <exception cref="ToolFailedException">The tool failed, or this node must not write.</exception>
+    public static void DeleteHistory(params string[] arguments)
+    {
+        var answer = TryRun("crm_resource", arguments);
+        // If it could not do that, its exit code may still be 0: refresh_resource() in tools/crm_resource.c.
+        var isFailed = (answer.Output + answer.Errors).Contains("unable to clean", StringComparison.OrdinalIgnoreCase);
+        if (isFailed || answer.ExitCode != 0)
+            throw Tool.Failed("crm_resource", arguments, answer);
+        // The controller answers before it sets the property: notify_deleted() in daemons/controld/controld_execd.c. So
+        // the version is raised once more, which first waits for another answer of that controller.
+        _ = Attempt.Run(BumpVersion);
+    }
+
     /// <summary>Has cibadmin change what is at an XPath, which is also the condition of this atomic change.</summary>
     /// <returns>False if nothing is there, so that nothing was written.</returns>
     /// <exception cref="ToolFailedException">It may have been written or not.</exception>
