@@ -157,6 +157,8 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
             Rehearsal = null,
             // The parameter drain may have been changed since, so it is unknown how the lost run drained the node.
             IsStandbyPending = true,
+            // And it may have kept services away from other nodes.
+            Steering = Steering.On,
             Verdict = Verdict.JournalLost,
             Reason = $"{run.Node} was found {found}",
         };

@@ -244,6 +244,19 @@ public sealed class BadChangeTests
     }
 
     [Test]
+    public void no_service_is_kept_away_for_good_if_the_journal_is_lost()
+    {
+        var (story, _) = Begin(nodes: 4, Change.Patch, "app", Harm.Die, seconds: 20);
+        var nodes = story.World.Nodes;
+        story.Until(() => nodes.Exists(node => node.KeptAway.Count > 0), "a service is kept away", s_long);
+
+        nodes.Single(node => node.Disk.Journal is { Steering: Steering.On }).Disk.LoseJournal(damaged: true);
+        story.World.Run(s_long);
+
+        Assert.That(nodes.SelectMany(node => node.KeptAway), Is.Empty);
+    }
+
+    [Test]
     public void services_also_leave_a_failed_node_if_all_others_have_the_patch([Values] bool hasLostRecords)
     {
         var policy = s_policy with { Drain = hasLostRecords ? DrainMode.Standby : DrainMode.None };
