@@ -7,7 +7,7 @@ using PcmkKpatch.ToolTests.Support;
 namespace PcmkKpatch.ToolTests.Host;
 
 /// <summary>
-/// Other versions read what we write, so each format has a sample: Golden/written/NAME-NUMBER.txt. A sample of a
+/// Other versions read what we write, so each format has a sample in Golden/written: NAME-NUMBER.txt. A sample of a
 /// released format never changes. If we write something else, give the format a new number, and run "make formats".
 /// </summary>
 internal sealed class WrittenFormatTests
@@ -74,40 +74,41 @@ internal sealed class WrittenFormatTests
     // So a new one may only add what that version ignores or refuses: see docs/state.md.
     private static readonly Dictionary<string, Func<IEnumerable<string>>> s_formats = new()
     {
-        [$"run-{Run.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Run),
+        [$"files/run-{Run.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Run),
         // The files in the folder quarantine have this format, too.
-        [$"probation-{PatchProbation.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PatchProbation),
-        [$"fallback-{Fallback.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Fallback),
-        ["package-2"] = () => JsonShape.Describe(Records.Default.PackageAnswer),
-        ["trial-notes-3"] = () => JsonShape.Describe(Records.Default.TrialNotes),
-        ["journal-1"] = WriteJournal,
-        ["first-seen-2"] = () => [s_seen.Lines.TrimEnd()],
-        ["token-3"] = WriteTokens,
-        ["hold-1"] = () => [Hold.Of("n1", s_now, Odd, "anna").Text, Hold.Of(null, null, "", null).Text],
-        ["rehearsal-1"] = () => [RehearsalRequest.Of("r1", ["n1", "n2"], Odd, s_now).Text],
-        ["history-3"] = () => [NodeHistory.Text("n1", [s_update, s_run, Runs.Full])],
-        [$"packages-{PreparedUpdate.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PreparedUpdate),
-        ["approved-1"] = WriteApproval,
-        ["update-1"] = WriteUpdates,
-        ["kpatch-update-1"] = () =>
+        [$"files/probation-{PatchProbation.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PatchProbation),
+        [$"files/fallback-{Fallback.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Fallback),
+        ["files/package-2"] = () => JsonShape.Describe(Records.Default.PackageAnswer),
+        ["files/trial-notes-3"] = () => JsonShape.Describe(Records.Default.TrialNotes),
+        ["files/journal-1"] = WriteJournal,
+        ["files/first-seen-2"] = () => [s_seen.Lines.TrimEnd()],
+        ["cluster/token-3"] = WriteTokens,
+        ["cluster/hold-1"] = () => [Hold.Of("n1", s_now, Odd, "anna").Text, Hold.Of(null, null, "", null).Text],
+        ["cluster/rehearsal-1"] = () => [RehearsalRequest.Of("r1", ["n1", "n2"], Odd, s_now).Text],
+        ["cluster/history-3"] = () => [NodeHistory.Text("n1", [s_update, s_run, Runs.Full])],
+        [$"files/packages-{PreparedUpdate.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PreparedUpdate),
+        ["files/approved-1"] = WriteApproval,
+        ["cluster/update-1"] = WriteUpdates,
+        ["cluster/kpatch-update-1"] = () =>
         [
             UpdateList.Text(new("u1")
             {
                 Changes = [new("a++", "noarch", "1-1", "1:2~b-1"), new("b", "x86_64", null, "1:2~b-1")],
             }),
         ],
-        [$"summaries-{NodeSummaries.KnownFormat}"] = WriteSummaries,
-        ["quarantine-1"] = () => [new Quarantine("n1", Boot, "kpatch_1", "abcdef", s_now).Text, Quarantine.Cleared],
+        [$"files/summaries-{NodeSummaries.KnownFormat}"] = WriteSummaries,
+        ["cluster/quarantine-1"] = () =>
+            [new Quarantine("n1", Boot, "kpatch_1", "abcdef", s_now).Text, Quarantine.Cleared],
         ["names-3"] = WriteNames,
-        ["kpatch-state-2"] = WriteStates,
-        ["kpatch-since-1"] = () => [s_seen.Text],
-        ["kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
-        ["kpatch-reboot-2"] = () =>
+        ["cluster/kpatch-state-2"] = WriteStates,
+        ["cluster/kpatch-since-1"] = () => [s_seen.Text],
+        ["cluster/kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
+        ["cluster/kpatch-reboot-2"] = () =>
             [.. Words<RebootAnswer>(), .. Words<RebootAdvice>(),
                 s_reboot.TextOf(Views.Kernel with { Release = "6.1" })],
-        ["kpatch-packages-1"] = WritePackages,
-        ["kpatch-findings-1"] = WriteFindings,
-        ["kpatch-trial-2"] = () =>
+        ["cluster/kpatch-packages-1"] = WritePackages,
+        ["cluster/kpatch-findings-1"] = WriteFindings,
+        ["cluster/kpatch-trial-2"] = () =>
         [
             new TrialQuestion("run-1", "7", ["n2", "n3"], s_subject, IsLast: true).Text,
             new TrialAnswer("run-1", "7", Boot, HasSubject: true, Odd).Text,
@@ -175,7 +176,7 @@ internal sealed class WrittenFormatTests
     // Its lines are the runs as they were published, so the released sample of those is the input.
     private static IEnumerable<string> WriteSummaries()
     {
-        var published = File.ReadAllText(Path.Combine(s_folder, "history-1.txt")).TrimEnd();
+        var published = File.ReadAllText(Path.Combine(s_folder, "cluster/history-1.txt")).TrimEnd();
         var runs = published.Split(" run=run-1 ");
         var three = $"{runs[0]} run=run-3 {runs[1]} run=run-2 {runs[2]} run=run-1 {runs[2]}";
         return [new NodeSummaries("n1").With([three]).Text.TrimEnd()];
