@@ -93,9 +93,10 @@ internal sealed class EvacuationSteps(RunContext context) : PhaseSteps(context)
         if (verdict != Verdict.DrainFailed)
             return new Outcome.Jump(run with { Evacuation = Evacuation.Due }, Phase.Parked, IsWaiting: true);
         run = run with { FailedEvacuations = run.FailedEvacuations + 1 };
-        // If nothing has failed or was too slow, a service had no place, as after a ban. The scheduler knows when it
-        // has one again.
-        bool HasNothingFailed() => !Ports.Cluster.Read(asksDc: false).Failures.Except(run.FailureBaseline!).Any();
+        // If nothing has failed elsewhere or was too slow, a service had no place, as after a ban. The scheduler knows
+        // when it has one again. A failure on this node is only another reason to leave it.
+        bool HasNothingFailed() => Ports.Cluster.Read(asksDc: false).Failures.Except(run.FailureBaseline!)
+            .All(failure => failure.Node == run.Node);
         return !IsOverdue(run) && Fact.IsTrue(HasNothingFailed)
             ? new Outcome.Jump(run with { Evacuation = Evacuation.Due }, Phase.Parked, IsWaiting: true)
             : GoTo(run with { Evacuation = Evacuation.Failed }, Phase.Parked);
