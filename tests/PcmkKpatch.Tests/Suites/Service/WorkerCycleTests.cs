@@ -54,6 +54,17 @@ public sealed class WorkerCycleTests
     }
 
     [Test]
+    public void a_run_continues_although_the_next_worker_cannot_read_what_happened_at_boot()
+    {
+        var story = PatchingUntil(Phase.Soak);
+        story.When(call => call.Port == "Copies.ReadFallback" && call.Node == story.A, (_, _) => Fault.FailBefore);
+
+        story.A.Worker.Terminate(job: null);
+
+        story.UntilFirstRunEnded().ExpectEnd(Verdict.Patched, TokenState.Free);
+    }
+
+    [Test]
     public void an_upgraded_worker_finishes_its_run_but_begins_no_other()
     {
         var story = PatchingUntil(Phase.Drain);
