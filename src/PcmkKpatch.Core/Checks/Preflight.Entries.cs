@@ -104,6 +104,9 @@ public sealed partial record Preflight
     }
 
     // With debug-start, you have asked for this node.
+    private IEnumerable<Issue> CheckOthersHaveSeenUpdate() =>
+        Work.Update is null ? [] : FleetChecks.CheckOthersHaveSeen(Ports.Updates.Read(), Cluster);
+
     private IEnumerable<Issue> CheckRefuge() => Patch is not null && Drain == DrainMode.None && !Ports.Host.IsDebugStart
         ? FleetChecks.CheckRefuge(Patch, Cluster, Policy.NodeOrder())
         : [];

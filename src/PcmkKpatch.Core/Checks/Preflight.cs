@@ -50,6 +50,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Patch, Stage.Acquire, on => FleetChecks.CheckOthersHavePublished(on.Cluster)),
         new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckRehearsal()),
         new(Scope.Cluster, Stage.Acquire, on => FleetChecks.CheckOthersAreInService(on.Cluster)),
+        new(Scope.Run, Stage.Acquire, on => on.CheckOthersHaveSeenUpdate()),
         new(Scope.Run, Stage.Acquire, on => on.CheckRefuge()),
 
         // Is everything set up? These are the errors of "check". It also shows their warnings.

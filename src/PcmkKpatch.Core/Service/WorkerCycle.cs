@@ -50,7 +50,11 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
             return null;
         }
 
-        _cibBeforeStep = _process.ReadCib();
+        var cib = _process.ReadCib();
+        // An old configuration may have brought an update back. Only the history says that this node has it.
+        if (cib.Update != _cibBeforeStep?.Update)
+            _publishing.ForgetHistory();
+        _cibBeforeStep = cib;
         return TryStep() ?? Finish(_process.Now.Uptime);
     }
 

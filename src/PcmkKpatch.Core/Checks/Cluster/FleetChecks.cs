@@ -21,6 +21,17 @@ public static class FleetChecks
         .Select(node => Catalogue.FleetSilent.With(node.Name));
 
     /// <summary>
+    /// A node that is still to be updated, but says that nothing is due, has not seen this request yet. It may have the
+    /// update already, if an old configuration has brought the request back. Then it needs its trial (law 12).
+    /// </summary>
+    public static IEnumerable<Issue> CheckOthersHaveSeen(UpdateRequest? request, ClusterView view)
+    {
+        var open = view.FindOthersInService().Where(node => request?.IsOpenOn(node.Name) == true);
+        if (open.Any(node => NodeState.Parse(node.State).IsDue == false))
+            yield return Catalogue.UpdatePreparing.With();
+    }
+
+    /// <summary>
     /// With drain=none, a node without services is the refuge of the others (law 12). So it waits for them, however
     /// long that takes.
     /// </summary>
