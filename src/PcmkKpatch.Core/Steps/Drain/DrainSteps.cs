@@ -39,11 +39,10 @@ internal sealed class DrainSteps(RunContext context) : PhaseSteps(context)
         if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
         var standby = Ports.Cluster.ReadStandby();
-        // It was requested earlier, maybe more than once. So it may be written once more.
-        if (standby.IsOurs)
+        // Ours was requested earlier, maybe more than once. So it may be written once more, also over one that you have
+        // typed since the gate. Therefore the run must still ask whether its node is needed.
+        if (standby.IsOurs || standby.IsAdministrators)
             return GoToNext(run);
-        if (standby.IsAdministrators)
-            return GoToNext(run with { FoundInStandby = true });
         // A shared file system may have been mounted since the gate. During the drain it is too late to notice that.
         if (DrainWatch.CheckLockspaces(run, run.Drain) is [var issue, ..])
         {

@@ -1,10 +1,25 @@
 using NUnit.Framework;
+using PcmkKpatch.Tests.Simulation;
 
 namespace PcmkKpatch.Tests.Suites;
 
 /// <summary>A drain ends if a service does not start on the other node.</summary>
 public sealed partial class NeededNodeTests
 {
+    [Test]
+    public void a_needed_node_returns_although_our_late_standby_has_replaced_yours()
+    {
+        var options = new WorldOptions { Nodes = 2, Policy = Parameters.Defaults };
+        var story = new Story(options with { StandbyLag = TimeSpan.FromSeconds(3) });
+        story.OnlyPatch(story.A).UntilReported(story.A, "putting nodea in standby");
+        story.World.Admin.StandbyOn(story.A);
+        story.Until(() => story.InOurStandby(story.A), "our standby is written");
+
+        BreaksDown(story.B);
+
+        story.Until(() => story.A.Carries("vip"), "it takes the services back", TimeSpan.FromSeconds(30));
+    }
+
     [Test]
     public void a_drain_ends_if_a_service_does_not_start_on_the_other_node()
     {
