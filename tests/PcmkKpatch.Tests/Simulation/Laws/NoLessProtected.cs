@@ -15,6 +15,8 @@ internal sealed class NoLessProtected(World world) : Law(world)
         if (node.Disk.Journal?.Phase
             is not (Phase.Gate or Phase.Drain or Phase.Trial or Phase.Drained or Phase.Install or Phase.Rejoin))
             return;
+        if (_before.GetValueOrDefault(node) is { } before && before.Run != node.Disk.Journal.Id)
+            _before[node] = before with { HasNextRun = true };
         _wasInForce.TryAdd(node, []);
         _wasInForce[node].AddRange(node.Kernel.View().Patches.Select(patch => patch.Name).Except(_wasInForce[node]));
     }
@@ -28,7 +30,7 @@ internal sealed class NoLessProtected(World world) : Law(world)
         var kernel = node.Kernel.View();
         if (run.Policy.Persist != Persist.No && kernel.Patch(kernel.InForce) is { BuildId: { } build } patch
             && _wasInForce.GetValueOrDefault(node)?.Contains(patch.Name) == true)
-            _before[node] = new(kernel.Release, patch.Name, build, HasSucceeded: false);
+            _before[node] = new(run.Id, kernel.Release, patch.Name, build);
     }
 
     // What is noted on the disk comes a moment before the end of the run.
@@ -49,6 +51,8 @@ internal sealed class NoLessProtected(World world) : Law(world)
         var hasFailed = !before.HasSucceeded || crashed is not null;
         var isQuarantined = crashed == before.Build || node.Disk.Quarantined.Contains(before.Build)
             || node.CibOnDisk?.Quarantines.Any(one => one.Build == before.Build) == true;
+        // The next run had passed its gate, but not journalled that. The patch that this one had before has crashed.
+        isQuarantined |= before.HasNextRun && node.Disk.Fallback?.Patches.Any(one => one.BuildId == crashed) == true;
         if (hasFailed && !isQuarantined && node.Kernel.View().Patches.Count == 0 && node.Disk.Fallback?.Problem is null)
             Violated($"{node} had {before.Name} before its run failed, and boots without any patch");
         World.Laws.Mark(node.Kernel.HasInForce(before.Name) ? "booted with its former patch" : "booted after a run");
@@ -68,5 +72,6 @@ internal sealed class NoLessProtected(World world) : Law(world)
             _before[node] = before with { HasSucceeded = true };
     }
 
-    private sealed record Before(string Release, string Name, string Build, bool HasSucceeded);
+    private sealed record Before(
+        string Run, string Release, string Name, string Build, bool HasSucceeded = false, bool HasNextRun = false);
 }
