@@ -104,8 +104,11 @@ public sealed partial record Preflight
     }
 
     // With debug-start, you have asked for this node.
-    private IEnumerable<Issue> CheckOthersHaveSeenUpdate() =>
-        Work.Update is null ? [] : FleetChecks.CheckOthersHaveSeen(Ports.Updates.Read(), Cluster);
+    // The trial needs to know which nodes have the update.
+    private IEnumerable<Issue> CheckOthersHaveSeenUpdate() => Work.Update is null
+        ? []
+        : FleetChecks.CheckOthersHavePublished(Cluster)
+            .Concat(FleetChecks.CheckOthersHaveSeen(Ports.Updates.Read(), Cluster));
 
     private IEnumerable<Issue> CheckRefuge() => Patch is not null && Drain == DrainMode.None && !Ports.Host.IsDebugStart
         ? FleetChecks.CheckRefuge(Patch, Cluster, Policy.NodeOrder())

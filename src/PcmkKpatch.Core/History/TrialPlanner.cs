@@ -77,19 +77,23 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
             return false;
         if (subject.IsPublishedBy(node))
             return true;
+        if (FindLastRun(node.Name) is not { } last)
+            return false;
         var state = NodeState.Parse(node.State);
         var isSilent = node[AttributeNames.Kernel].Length == 0;
-        var mayBeLate = isSilent || state.RunPhase is not null || state.Word == Verdict.Patched.Word();
+        // The node may have been unable to publish anything in its run. Both times are by its own clock.
+        var isFromBefore = FirstSeen.LastChange(node[AttributeNames.Since]) <= last.Began;
+        var mayBeLate = isSilent || isFromBefore || state.RunPhase is not null || state.Word == Verdict.Patched.Word();
         // A run that has failed may have left its change. Without the agent, a node that is in service never tells.
         var mayBeLeft = isSilent && !node.Standby && !CanAnswer(view, node.Name);
-        if (!mayBeLate || FindLastRun(node.Name) is not { } last || !(last.IsGood || mayBeLeft))
+        if (!mayBeLate || !(last.IsGood || mayBeLeft))
             return false;
         return last.Kernel is null
             ? isSilent && subject.Patch is null
             : new TrialSubject(last.Kernel, last.Patch).Covers(subject with { Update = null });
     }
 
-    private RunSummary? FindLastRun(string node) => FindRuns(node).FirstOrDefault(run => !run.IsPostponed);
+    private RunSummary? FindLastRun(string node) => FindRuns(node).FirstOrDefault(run => !run.HasChangedNothing);
 
     private IReadOnlyList<RunSummary> FindRuns(string node) =>
         histories.FirstOrDefault(history => history.Node == node)?.Runs ?? [];

@@ -210,7 +210,7 @@ internal sealed partial class SimCluster
     public void PublishAll(SimNode node, (string State, string? Rehearsed) values, string patches)
     {
         BeginAttributeWrite(node);
-        node.Published = values;
+        (node.Published, node.SinceAttribute) = (values, node.Disk.FirstSeen.Text);
         (node.StateAttribute, node.RehearsedAttribute) = values;
         // The agent writes nothing that it remembers to have published.
         if (patches != node.PatchesBeforeRestart)
@@ -326,7 +326,7 @@ internal sealed partial class SimCluster
         [AttributeNames.NextKernel] = node.PatchAttribute is null ? "" : node.Disk.Boot.NextKernel,
         [AttributeNames.Reboot] = node.RebootText ?? "",
         [AttributeNames.Patch] = node.PatchAttribute ?? "",
-        [AttributeNames.Since] = node.PatchAttribute is null ? "" : node.Disk.FirstSeen.Text,
+        [AttributeNames.Since] = node.PatchAttribute is null ? "" : node.SinceAttribute,
         [AttributeNames.Product] = node.Version,
         [AttributeNames.Rehearsal] = node.RehearsedAttribute ?? "",
     };

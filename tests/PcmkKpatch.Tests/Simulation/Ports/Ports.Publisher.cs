@@ -28,7 +28,8 @@ internal sealed partial class SimPorts : IPublisher, IQuarantineRecords
             node.Runtime.SelfCheckedAt = null;
         rehearsed ??= node.RehearsedAttribute;
         var values = (state.ToAttribute(), rehearsed is { Length: > 0 } ? rehearsed : null);
-        if (node.Published == values && node.PatchAttribute == patches)
+        if (node.Published == values && node.PatchAttribute == patches
+            && node.SinceAttribute == node.Disk.FirstSeen.Text)
             return true;
         if (!onlyIf())
             return false;

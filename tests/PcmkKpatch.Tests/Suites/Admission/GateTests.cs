@@ -303,10 +303,11 @@ public sealed class GateTests
         var story = new Story(With(Timing.Policy with { Gates = gates }) with { Nodes = 2 });
         story.World.Admin.Hold(story.B);
         story.Until(() => !story.A.PatchIsDue() && story.Token.State == TokenState.Free, "the other one is patched");
-        foreach (var disk in story.World.Nodes.Select(node => node.Disk))
+        foreach (var (node, disk) in story.World.Nodes.Select(node => (node, node.Disk)))
         {
             var patch = disk.FirstSeen[FirstSeen.Patch]!;
             disk.FirstSeen = disk.FirstSeen.With(FirstSeen.Patch, patch.Value, patch.Since.AddDays(-8));
+            node.SinceAttribute = disk.FirstSeen.Text;
         }
 
         var said = new List<string>();

@@ -20,6 +20,20 @@ public sealed partial class TrialTests
     }
 
     [Test]
+    public void a_node_that_could_publish_nothing_in_its_run_gets_its_trial()
+    {
+        var story = new Story(new WorldOptions { Policy = s_policy, PublishingMayFail = true });
+        story.World.Admin.Hold(node: null);
+        story.World.Run(TimeSpan.FromMinutes(1));
+        story.A.FailingTool = ("Publisher.", TimeSpan.MaxValue);
+
+        story.World.Admin.ClearHold(node: null);
+        story.Until(() => story.B.Disk.Last is not null, "the run of the second node ends");
+
+        Assert.That(story.B.Disk.Last!.Trial?.Nodes, Is.EqualTo([story.A.Name]));
+    }
+
+    [Test]
     public void a_service_that_fails_in_the_trial_halts_the_rollout()
     {
         var story = InTrial();

@@ -3,7 +3,7 @@ using PcmkKpatch.Tests.Simulation;
 
 namespace PcmkKpatch.Tests.Suites;
 
-/// <summary>You push a configuration that you have saved before the first node was updated.</summary>
+/// <summary>An updated node gets its trial, also if the cluster does not show its update at first.</summary>
 public sealed partial class UpdateTests
 {
     // For a minute after its run, the worker only waits for a trial. Then it ends. The next node comes before that one
@@ -26,5 +26,28 @@ public sealed partial class UpdateTests
 
         Assert.That(story.A.Disk.Last!.Trial?.Nodes, Is.EqualTo([story.B.Name]));
         Assert.That(story.B.BootCount, Is.EqualTo(2));
+    }
+
+    [Test]
+    public void no_node_is_updated_while_another_one_has_not_published_its_kernel()
+    {
+        var story = Requested(new() { PublishingMayFail = true }, SimKernel.Release);
+        story.B.FailingTool = ("Publisher.", TimeSpan.MaxValue);
+
+        story.UntilReported(story.A, Catalogue.FleetSilent.Id);
+        story.B.FailingTool = null;
+
+        story.UntilEnded();
+        Assert.That(story.World.Nodes.Select(node => node.Disk.Last!.Verdict), Is.All.EqualTo(Verdict.Rebooted));
+    }
+
+    [Test]
+    public void a_run_that_was_refused_after_its_update_stays_in_the_history()
+    {
+        var story = Requested().UntilFirstRunEnded();
+        var updated = RunSummary.Of(story.A.Disk.Last! with { Verdict = Verdict.Refused });
+        var unchanged = updated with { Updated = null };
+
+        Assert.That((updated.IsRepeatedBy(unchanged), unchanged.IsRepeatedBy(updated)), Is.EqualTo((false, true)));
     }
 }
