@@ -40,8 +40,14 @@ internal sealed class NoServiceDown(World world) : Law(world)
         var isUncertain = node.Disk.Journal?.Phase
             is Phase.Reverse or Phase.Verify or Phase.Rollback or Phase.Parked
             || (node.Disk.Journal?.Phase == Phase.Load && node.Disk.Probation is { EndsAt: null });
-        return IsDrainedByUs(node) && !isUncertain && !IsRestoredUnnoticed(node) && OnlyStartsOn(node).Any();
+        return IsDrainedByUs(node) && !isUncertain && !IsRestoredUnnoticed(node) && OnlyStartsOn(node).Any()
+            && !WaitsForMigration(node);
     }
+
+    // A real DC plans nothing new before the actions in progress have ended, so it would start nothing without our
+    // standby either. If a member is lost, the node must return all the same.
+    private bool WaitsForMigration(SimNode node) => node.Running.ContainsValue(SimResources.Migrating)
+        && World.Nodes.TrueForAll(one => node.Partition!.StateOf(one) == MemberState.Online);
 
     // Nothing of ours runs on the node, and Pacemaker starts nothing there. Only an administrator can end it.
     private static bool IsRestoredUnnoticed(SimNode node) => node.IsStandbyRestored
