@@ -86,7 +86,7 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
     // moments. Everything else waits until the cluster is idle.
     private void PublishState(StepResult step)
     {
-        // If this fails, it is not tried again.
+        // If this fails, only the result of a run is published later: see ReplaceEndedRun.
         _unpublished = null;
         var isInRun = step.Run is { Phase: not Phase.Acquire };
         if (step.State is not { } state || (!isInRun && ports.Host.ReadPolicy() is null))
