@@ -35,6 +35,8 @@ TOOL_PACKAGES = (
     "createrepo-c", "gpg", "gpgconf", "gpg-agent", "dnf-plugins-core",
     # promtool, and Prometheus and node_exporter to read our metrics.
     "prometheus", "prometheus-node-exporter",
+    # To run the example playbooks.
+    "ansible-core",
     # To run tests/lint.
     "shellcheck", "flake8", "mypy", "mandoc", "bash-completion", "rpmlint",
 )

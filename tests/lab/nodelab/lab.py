@@ -124,7 +124,7 @@ class Lab(Driven):
 
     def pass_through(self, index: int, command: Iterable[str], timeout: float) -> int:
         """Like on(), but with the standard input, output and error of this process."""
-        argv = self._node(index).enter_command(self._with_deadline(tuple(command), timeout, sys.stdin.isatty()))
+        argv = self._node(index).enter_command(self._with_deadline(tuple(command), timeout, sys.stdin.isatty()), "--no-fork")
         try:
             return subprocess.run(argv, timeout=timeout + 30).returncode
         except subprocess.TimeoutExpired:
