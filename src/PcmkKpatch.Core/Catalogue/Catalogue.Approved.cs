@@ -32,10 +32,10 @@ public static partial class Catalogue
         "install it. If a newer package is installed, go back with dnf downgrade")
     { ActionRequired = true };
 
-    public static readonly IssueKind ApprovedOnly = new(
-        "approved.only",
-        "this cluster only installs what is approved in {path}",
-        "copy a newer file there. Or stop following it: pcs resource update kpatch approved=");
+    public static readonly IssueKind ApprovedUnlisted = new(
+        "approved.unlisted",
+        "{node} lacks important or critical fixes for {packages}, which the approved file does not name",
+        "install them: pcmk-kpatch update --security");
 
     public static readonly IssueKind ApproveUnfinished = new(
         "approve.unfinished",

@@ -29,6 +29,39 @@ public static partial class Catalogue
         "wait. To withdraw the update: pcmk-kpatch update --cancel")
     { IsNormal = true, EndsForAllNodes = true };
 
+    public static readonly IssueKind ScheduleUpdate = new(
+        "schedule.update", "the update waits until {time}", "wait. To withdraw it: pcmk-kpatch update --cancel")
+    { IsNormal = true, EndsForAllNodes = true };
+
+    public static readonly IssueKind UpdateFailedFirst = new(
+        "update.failed-first", "{node} has failed, so the undo begins there", "wait")
+    { IsNormal = true };
+
+    public static readonly IssueKind UndoNothing = new(
+        "undo.nothing", "there is no update to take back: {reason}", "see what was done: pcmk-kpatch report");
+
+    public static readonly IssueKind UndoNotNow = new(
+        "undo.not-now", "no update can be taken back now, because {reason}", "see what to do: pcmk-kpatch status");
+
+    public static readonly IssueKind UndoPackage = new(
+        "undo.package", "{package} cannot be taken back: {reason}", "see what can: pcmk-kpatch update --undo");
+
+    public static readonly IssueKind UndoMissing = new(
+        "undo.missing",
+        "no repository of {node} has {packages} any more",
+        "offer that in a repository of your own. Or name the other packages: pcmk-kpatch update --undo PACKAGE")
+    { ShortensLists = true };
+
+    public static readonly IssueKind UndoMinor = new(
+        "undo.minor",
+        "Red Hat does not support going back to an earlier minor release: {change}",
+        "name the packages of other vendors that are to go back: pcmk-kpatch update --undo PACKAGE");
+
+    public static readonly IssueKind UndoConflict = new(
+        "undo.conflict",
+        "dnf cannot take the update back on {node}: {reason}",
+        "fix that. Or name the packages that are to go back: pcmk-kpatch update --undo PACKAGE");
+
     public static readonly IssueKind UpdateRefused = new(
         "update.refused",
         "the update has ended on {node}, before its drain: {reason}",

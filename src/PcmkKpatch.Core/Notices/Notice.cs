@@ -164,6 +164,14 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event HoldCleared = new(
         "2fc9eb0fa16a491297e4866e182f0060", "hold-cleared", NoticeLevel.Notice);
 
+    /// <summary>An administrator, or a node for the approved file, requested an update or an undo.</summary>
+    public static readonly Event UpdateRequested = new(
+        "3b7f0c92d6e14a58b1c4e07a95d2f863", "update-requested", NoticeLevel.Notice);
+
+    /// <summary>An administrator or a node withdrew that request before all nodes were done.</summary>
+    public static readonly Event UpdateWithdrawn = new(
+        "e8a15d4c70b3492f86d9c3b21f07a5e4", "update-withdrawn", NoticeLevel.Notice);
+
     /// <summary>An administrator resumed the rollout.</summary>
     public static readonly Event RolloutResumed = new(
         "9cf5704a82764d4991abb9b2b37c58b0", "rollout-resumed", NoticeLevel.Notice);

@@ -19,6 +19,9 @@ public interface IJournal
     /// </summary>
     void Close(Run? run);
 
+    /// <summary>Keeps the record of what a run has done before it begins again. The journal stays as it is.</summary>
+    void Keep(Run ended);
+
     /// <summary>
     /// The last run that has ended and was not a rehearsal. Null if there is none, or if it cannot be read.
     /// </summary>

@@ -1,8 +1,5 @@
 namespace PcmkKpatch.Core.Ports;
 
-/// <summary>The run that has halted the rollout.</summary>
-public sealed record Halt(string Node, string Run);
-
 /// <summary>
 /// The token says that the rollout is halted, but an old configuration replaces the token. So each node that knows of a
 /// halt also says so outside of the configuration, and "resume" names its run.

@@ -13,8 +13,14 @@ public interface IUpdates
     /// <summary>The <see cref="UpdateList"/> of that node. Empty if it has published none since it joined.</summary>
     string ReadList(string node);
 
-    /// <summary>Replaces the list of this node. An empty text deletes it.</summary>
-    void PublishList(string text);
+    /// <summary>What that node has prepared, in full. Null if it has not published that.</summary>
+    PreparedUpdate? ReadRecord(string node);
+
+    /// <summary>Replaces the record of this node, and then its list. Null deletes both.</summary>
+    void Publish(PreparedUpdate? prepared);
+
+    /// <summary>Tells you that this node has placed or withdrawn a request. Does not throw.</summary>
+    void Announce(Notice notice, Policy policy);
 }
 
 /// <summary>
@@ -33,6 +39,12 @@ public interface IUpdater
 
     /// <summary>Null if nothing was begun for that request. Until all is ready, it has a problem.</summary>
     PreparedUpdate? ReadPrepared(string id);
+
+    /// <summary>Replaces what this node has prepared.</summary>
+    void WritePrepared(PreparedUpdate prepared);
+
+    /// <summary>Keeps what another node has prepared.</summary>
+    void KeepCopy(string node, PreparedUpdate prepared);
 
     /// <summary>Ends a preparation, and deletes the downloads.</summary>
     void DeleteDownloads();

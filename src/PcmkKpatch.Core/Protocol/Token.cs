@@ -35,6 +35,9 @@ public enum TokenUse
     Update,
 }
 
+/// <summary>The run that has halted the rollout.</summary>
+public sealed record Halt(string Node, string Run);
+
 /// <summary>
 /// The rollout token: one value in the CIB, for example "held node=n1 run=3f2a boot=… since=… for=run build=… …".
 /// It is only changed by compare-and-set on its whole text, so at most one node holds it.

@@ -17,6 +17,9 @@ public enum UpdateKind
 
     /// <summary>dnf installs exactly the versions of the approved file. A node has requested that.</summary>
     Approved,
+
+    /// <summary>dnf installs the versions that the nodes had before an earlier update.</summary>
+    Undo,
 }
 
 /// <summary>
@@ -40,14 +43,28 @@ public sealed record UpdateRequest
 
     public UpdateKind Kind { get; init; }
 
-    /// <summary>That of the approved file. Empty for the other kinds.</summary>
+    /// <summary>That of the approved file. Empty if the cluster followed none.</summary>
     public string Digest { get; init; } = "";
+
+    /// <summary>No run for it begins before this time. Null if one may begin at once.</summary>
+    public DateTimeOffset? At { get; init; }
+
+    /// <summary>The id of the update that an undo takes back. Empty for the other kinds.</summary>
+    public string Undoes { get; init; } = "";
+
+    /// <summary>The packages that an undo is to take back. Empty for all.</summary>
+    public IReadOnlyList<string> Packages { get; init; } = [];
+
+    /// <summary>The node whose failure an undo answers, and the run that the token named. Or null.</summary>
+    public Halt? Failure { get; init; }
+
+    public bool IsUndo => Kind == UpdateKind.Undo;
 
     public bool AsksForHook => Kind is UpdateKind.Hook or UpdateKind.HookAndReboot;
 
     /// <summary>
-    /// The release of the kernel that all nodes run afterwards. With the hook, it is that of the node that was done
-    /// last, and empty before.
+    /// The release of the kernel that all nodes run afterwards. Empty if each keeps its own. With the hook, it is that
+    /// of the node that was done last.
     /// </summary>
     public required string Kernel { get; init; }
 
@@ -90,7 +107,10 @@ public sealed record UpdateRequest
         + $" by={CibText.Escape(By[..Math.Min(By.Length, LongestName)])} since={CibText.Of(Since)}"
         + $" ready={CibText.List(Ready)} done={CibText.List(Done)}"
         + $" refused={CibText.Escape(RefusedBy)} why={CibText.Escape(Reason)}"
-        + (Digest.Length > 0 ? $" digest={CibText.Escape(Digest)}" : "");
+        + (Digest.Length > 0 ? $" digest={CibText.Escape(Digest)}" : "")
+        + (At is { } at ? $" at={CibText.Of(at)}" : "")
+        + (IsUndo ? $" undoes={CibText.Escape(Undoes)} packages={CibText.List(Packages)}" : "")
+        + (Failure is { } failure ? $" failed={CibText.Pairs([(failure.Node, failure.Run)])}" : "");
 
     /// <summary>Reads a request. Never throws: unknown text gives a request that <see cref="IsUnreadable"/>.</summary>
     public static UpdateRequest Parse(string text)
@@ -101,6 +121,10 @@ public sealed record UpdateRequest
             Id = words.Text("id") ?? "",
             Kind = EnumText.Parse<UpdateKind>(words.Text("only") ?? "") ?? UpdateKind.All,
             Digest = words.Text("digest") ?? "",
+            At = words.Moment("at"),
+            Undoes = words.Text("undoes") ?? "",
+            Packages = words.List("packages"),
+            Failure = words.Pairs("failed") is [var (node, run)] ? new Halt(node, run) : null,
             Kernel = words.Text("kernel") ?? "",
             Nodes = words.List("nodes"),
             By = words.Text("by") ?? "",
@@ -110,9 +134,10 @@ public sealed record UpdateRequest
             RefusedBy = words.Text("refused") ?? "",
             Reason = words.Text("why") ?? "",
         };
-        // The id becomes a file name, and the kernel an argument of dnf.
-        var isUsable = request.Id.Length > 0 && request.Id.All(char.IsAsciiLetterOrDigit)
-            && (request.Kernel is [var first, ..] ? char.IsAsciiDigit(first) : request.AsksForHook);
+        // The ids become file names, and the kernel an argument of dnf.
+        var mayKeepKernel = request.AsksForHook || request.IsUndo || request.Digest.Length > 0;
+        var isUsable = request.Id.Length > 0 && (request.Id + request.Undoes).All(char.IsAsciiLetterOrDigit)
+            && (request.Kernel is [var first, ..] ? char.IsAsciiDigit(first) : mayKeepKernel);
         return isUsable && request.Text == text
             ? request
             : new UpdateRequest { Id = "", Kernel = "", Nodes = [], By = "", Since = default, _unreadable = text };
@@ -120,6 +145,35 @@ public sealed record UpdateRequest
 
     /// <summary>The node still has to be updated, or has to tell you why it cannot.</summary>
     public bool IsOpenOn(string node) => IsRefused ? RefusedBy == node : Open.Contains(node);
+
+    /// <summary>
+    /// It is an undo for the failure that the token shows. So it takes over a parked node, or ends the halt (law 11).
+    /// </summary>
+    public bool Answers(Token? token) => IsUndo && !IsRefused && token switch
+    {
+        { State: TokenState.Parked } => token.Use == TokenUse.Update,
+        { State: TokenState.Halted } => token.Run == Failure?.Run,
+        _ => false,
+    };
+
+    /// <summary>What was requested, for a sentence.</summary>
+    public string Describe()
+    {
+        var kernel = Kernel.Length > 0 ? $" with kernel {Kernel}" : "";
+        var which = Packages.Count > 0 ? $" of {string.Join(", ", Packages)}" : "";
+        return Kind switch
+        {
+            UpdateKind.All => $"an update{kernel}",
+            UpdateKind.Security => $"security updates{kernel}",
+            UpdateKind.Approved => $"the approved packages{kernel}",
+            UpdateKind.Undo => $"an undo{which}{kernel}",
+            UpdateKind.Hook => "a run of the hook",
+            UpdateKind.HookAndReboot => "a run of the hook with a reboot",
+        };
+    }
+
+    /// <summary>The same with who has requested it, and when.</summary>
+    public string DescribeWithOrigin() => $"{Describe()}, which {By} requested at {TimeText.Utc(Since)}";
 
     public UpdateRequest WithReady(string node) => this with { Ready = [.. Ready.Union([node])] };
 

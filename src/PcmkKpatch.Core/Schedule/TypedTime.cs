@@ -39,7 +39,7 @@ public sealed partial class TypedTime
     }
 
     /// <summary>
-    /// Reads the end of a hold, rounded up to a minute. If the clocks show the time twice, the second one counts.
+    /// Reads a moment in the future, rounded up to a minute. If the clocks show the time twice, the second one counts.
     /// </summary>
     public static DateTimeOffset? Future(string text, DateTimeOffset now, TimeZoneInfo zone, out string? error)
     {
@@ -47,7 +47,7 @@ public sealed partial class TypedTime
         if (typed <= now)
             error = $"{AdminText.Quote(text)} is in the past; write a later time, for example {Examples}";
         else if (typed > now.AddYears(MostYears))
-            error = $"{AdminText.Quote(text)} is too far away; leave it out for a hold without an end";
+            error = $"{AdminText.Quote(text)} is too far away; write an earlier time, or leave it out";
         return error is null ? RoundUp(typed!.Value) : null;
     }
 

@@ -143,7 +143,7 @@ public sealed class TypedTimeTests
     public void a_time_in_the_far_future_is_refused(string typed)
     {
         Assert.That(Future(typed, out var error), Is.Null);
-        Assert.That(error, Is.EqualTo($"\"{typed}\" is too far away; leave it out for a hold without an end"));
+        Assert.That(error, Is.EqualTo($"\"{typed}\" is too far away; write an earlier time, or leave it out"));
     }
 
     [Test]

@@ -26,6 +26,24 @@ public sealed class UpdateRequestTests
         Assert.That(request.Text, Does.Match("^[-A-Za-z0-9._:%=, ]+$"));
     }
 
+    [TestCase(UpdateKind.All, "an update with kernel 6")]
+    [TestCase(UpdateKind.Security, "security updates with kernel 6")]
+    [TestCase(UpdateKind.Undo, "an undo with kernel 6")]
+    [TestCase(UpdateKind.Hook, "a run of the hook")]
+    [TestCase(UpdateKind.HookAndReboot, "a run of the hook with a reboot")]
+    public void each_kind_has_its_words(UpdateKind kind, string words) =>
+        Assert.That((s_request with { Kind = kind, Kernel = "6" }).Describe(), Is.EqualTo(words));
+
+    [Test]
+    public void an_undo_only_answers_a_failure_that_it_can_take_back()
+    {
+        var undo = s_request with { Kind = UpdateKind.Undo };
+        Token Parked(TokenUse use) => Token.Parked("a", "run", "boot", s_request.Since, "why", use);
+
+        Assert.That(new[] { Parked(TokenUse.Update), Parked(TokenUse.Run), Token.Free, null }.Select(undo.Answers),
+            Is.EqualTo([true, false, false, false]));
+    }
+
     [TestCase("v1", "v2")]
     [TestCase("id=3f2a", "id=..%2F..%2Fetc")]
     [TestCase("kernel=5", "kernel=--5")]
