@@ -40,6 +40,9 @@ public sealed record BootKernel(string From, string To) : Change
 
     /// <summary>Which kernel the boot loader starts by default.</summary>
     public DefaultKernel DefaultKernel { get; init; }
+
+    /// <summary>The live patches in force before the reboot, separated by spaces.</summary>
+    public string PatchesBefore { get; init; } = "";
 }
 
 /// <summary>The default kernel of a node that is rebooted into a newer one.</summary>
@@ -62,6 +65,12 @@ public enum DefaultKernel
 public abstract record UpdateChange(string Id, int Packages, bool HasPacemaker) : Change
 {
     internal override bool LeavesCluster => true;
+
+    /// <summary>Who has requested it. Empty if that is unknown.</summary>
+    public string By { get; init; } = "";
+
+    /// <summary>When. Null if that is unknown.</summary>
+    public DateTimeOffset? Requested { get; init; }
 
     /// <summary>The run has stopped the cluster on its node, or was about to, and has not started it again.</summary>
     public bool IsAway { get; init; }
@@ -92,12 +101,22 @@ public sealed record InstallPackages(string Id, int Packages, bool HasPacemaker)
     /// <summary>The run has tested the transaction again, with the token.</summary>
     public bool IsTested { get; init; }
 
+    /// <summary>The packages go back to the versions that they had before an update.</summary>
+    public bool IsUndo { get; init; }
+
+    /// <inheritdoc cref="PreparedUpdate.LeavingPatch"/>
+    public string? LeavingPatch { get; init; }
+
     public static InstallPackages Of(PreparedUpdate prepared) => new(
-        prepared.Id, prepared.Changes.Count, HasPacemaker: prepared.Changes.Any(change => change.Name == "pacemaker"));
+        prepared.Id, prepared.Changes.Count, HasPacemaker: prepared.Changes.Any(change => change.Name == "pacemaker"))
+    {
+        IsUndo = prepared.IsUndo,
+        LeavingPatch = prepared.LeavingPatch,
+    };
 
     public string Describe() => PreparedUpdate.Count(Packages);
 
-    public override string DescribeResult() => $"has updated {Describe()}";
+    public override string DescribeResult() => $"has {(IsUndo ? "taken back" : "updated")} {Describe()}";
 }
 
 /// <summary>Has your hook do the work, instead of dnf. It may well update Pacemaker.</summary>

@@ -16,6 +16,9 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
     /// <summary>The text of a parked node begins with this if a service can only run there.</summary>
     public const string Outage = "services are down";
 
+    /// <summary>The same if something keeps it from the undo that you have requested.</summary>
+    public const string NoUndo = "the undo cannot begin";
+
     // Separates why a node needs you from what to do.
     private const string RemedyPrefix = ". To do: ";
     private const int LongestText = 200;

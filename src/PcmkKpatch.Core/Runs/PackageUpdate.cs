@@ -38,15 +38,25 @@ public sealed record SkippedPackage(string Name, string Version, string Reason)
 }
 
 /// <summary>
-/// What a node has downloaded and tested for a request. It is kept after the update, because the report lists it.
+/// What a node has downloaded and tested for a request. It is kept after the update, also on the other nodes, for the
+/// report and for an undo.
 /// </summary>
 /// <param name="Id">The id of the request.</param>
 public sealed record PreparedUpdate(string Id)
 {
     /// <summary>The format that this version writes.</summary>
-    public const int KnownFormat = 2;
+    public const int KnownFormat = 3;
 
     public int Format { get; init; } = KnownFormat;
+
+    /// <summary>It takes an update back, so its changes go to older versions.</summary>
+    public bool IsUndo { get; init; }
+
+    /// <summary>The release of the kernel that ran when it was prepared. Empty if that is unknown.</summary>
+    public string Running { get; init; } = "";
+
+    /// <summary>The release of the kernel that runs afterwards. If it is empty, the request says which.</summary>
+    public string Kernel { get; init; } = "";
 
     public IReadOnlyList<PackageChange> Changes { get; init; } = [];
 
@@ -61,10 +71,21 @@ public sealed record PreparedUpdate(string Id)
     /// <summary>The live patch for the kernel of the request, if its package is among the changes.</summary>
     public PatchModule? Patch { get; init; }
 
+    /// <summary>The build id of a live patch that an undo takes back, although its kernel stays. Or null.</summary>
+    public string? LeavingPatch { get; init; }
+
     /// <summary>Why this node cannot take part. Null if it can.</summary>
     public string? Problem { get; init; }
 
     public static string Count(int packages) => packages == 1 ? "1 package" : $"{packages} packages";
+
+    /// <summary>The same without the package of its live patch.</summary>
+    public PreparedUpdate WithoutPatch() =>
+        this with { Patch = null, Changes = [.. Changes.Where(change => !InstalledPackage.IsLivePatch(change.Name))] };
+
+    /// <summary>The packages that go without another version in their place.</summary>
+    public IReadOnlyList<InstalledPackage> ListRemoved() =>
+        [.. Changes.Where(change => change.To is null).Select(change => change.Old!)];
 
     /// <summary>The packages whose files it needs.</summary>
     public IReadOnlyList<InstalledPackage> ListArriving() =>

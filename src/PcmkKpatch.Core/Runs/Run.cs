@@ -13,7 +13,7 @@ public sealed record Run
     /// The format of this record. A version that does not know a format refuses to read it. A new one needs a migration
     /// in <see cref="Stored.RunFormats"/>.
     /// </summary>
-    public const int KnownFormat = 6;
+    public const int KnownFormat = 7;
 
     /// <summary>After that many drains without a load the rollout halts.</summary>
     public const int MostFailedDrains = 3;

@@ -5,7 +5,7 @@ namespace PcmkKpatch.Core.Runs;
 /// <code>
 /// patch          LoadPatch
 /// reboot         BootKernel, LoadPatch?
-/// update         InstallPackages, BootKernel, LoadPatch?
+/// update, undo   InstallPackages, BootKernel, LoadPatch?
 /// update --hook  RunHook, BootKernel?
 /// rehearsal      none
 /// </code>
@@ -34,6 +34,15 @@ public sealed class Work(params Change[] changes)
     /// <summary>The same, but only if it is for the kernel that runs now.</summary>
     public PatchModule? PatchAlone => LeavesCluster ? null : Patch;
 
+    /// <summary>It takes an update back.</summary>
+    public bool IsUndo => Update is InstallPackages { IsUndo: true };
+
+    /// <summary>That includes the live patch of a kernel that stays.</summary>
+    public bool TakesPatchBack => Update is InstallPackages { LeavingPatch: not null };
+
+    /// <summary>It is an update that changes neither a package nor the kernel.</summary>
+    public bool IsNeedless => changes is [InstallPackages { Packages: 0 }, BootKernel boot, ..] && boot.To == boot.From;
+
     public bool Reboots => Find<BootKernel>() is not null;
 
     /// <inheritdoc cref="BootKernel.IsRequested"/>
@@ -54,16 +63,22 @@ public sealed class Work(params Change[] changes)
     /// <summary>Only loads that patch. No work if it is null.</summary>
     public static Work Of(PatchModule? patch) => None.WithPatch(patch);
 
-    /// <summary>What the request asks of a node, as far as that is known without its downloads.</summary>
-    public static Work Of(UpdateRequest request, string running)
+    /// <summary>What the request asks of a node.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="running">The release of its kernel.</param>
+    /// <param name="prepared">Its downloads. Null if they are not known.</param>
+    public static Work Of(UpdateRequest request, string running, PreparedUpdate? prepared = null)
     {
-        var reboot = new BootKernel(running, request.Kernel.Length > 0 ? request.Kernel : running);
-        return request.Kind switch
+        string?[] kernels = [prepared?.Kernel, request.Kernel, running];
+        var reboot = new BootKernel(running, kernels.FirstOrDefault(kernel => kernel is { Length: > 0 }) ?? "");
+        UpdateChange update = prepared switch
         {
-            UpdateKind.Hook => new(new RunHook(request.Id, running, reboot.To)),
-            UpdateKind.HookAndReboot => new(new RunHook(request.Id, running, reboot.To), reboot),
-            _ => new(new InstallPackages(request.Id, Packages: 0, HasPacemaker: true), reboot),
+            _ when request.AsksForHook => new RunHook(request.Id, running, reboot.To),
+            null => new InstallPackages(request.Id, Packages: 0, HasPacemaker: true),
+            _ => InstallPackages.Of(prepared),
         };
+        update = update with { By = request.By, Requested = request.Since };
+        return request.Kind == UpdateKind.Hook ? new(update) : new Work(update, reboot).WithPatch(prepared?.Patch);
     }
 
     public T? Find<T>()
@@ -84,7 +99,8 @@ public sealed class Work(params Change[] changes)
     {
         [RunHook] => "the hook",
         [RunHook, ..] => "the hook, and a reboot",
-        [InstallPackages packages, ..] => $"update {packages.Describe()}, and reboot into {Kernel}",
+        [InstallPackages packages, ..] =>
+            $"{(IsUndo ? "take back" : "update")} {packages.Describe()}, and reboot into {Kernel}",
         [BootKernel, ..] => $"reboot into {Kernel}",
         _ => Patch!.Name,
     };

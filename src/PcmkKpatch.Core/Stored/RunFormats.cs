@@ -8,7 +8,7 @@ namespace PcmkKpatch.Core.Stored;
 /// </summary>
 public static class RunFormats
 {
-    private static readonly Action<JsonObject>[] s_migrations = [From1, From2, From3, From4, From5];
+    private static readonly Action<JsonObject>[] s_migrations = [From1, From2, From3, From4, From5, From6];
 
     /// <summary>Gives a record of that format today's members.</summary>
     public static void Migrate(JsonObject run, int format)
@@ -72,6 +72,20 @@ public static class RunFormats
 
     // Every start looks new to a trial that is in progress, so it takes one more soak.
     private static void From5(JsonObject run) => Add(run["trial"], """ "starts": [] """);
+
+    private static void From6(JsonObject run)
+    {
+        foreach (var change in (run["changes"] as JsonArray ?? []).OfType<JsonObject>())
+        {
+            Add(change, change["change"]?.ToString() switch
+            {
+                "install-packages" => """ "by": "", "requested": null, "is_undo": false, "leaving_patch": null """,
+                "run-hook" => """ "by": "", "requested": null """,
+                "boot-kernel" => """ "patches_before": "" """,
+                _ => "",
+            });
+        }
+    }
 
     private static IEnumerable<JsonNode> ListChanges(JsonObject reboot)
     {

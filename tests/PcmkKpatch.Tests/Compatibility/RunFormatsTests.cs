@@ -8,21 +8,24 @@ namespace PcmkKpatch.Tests.Compatibility;
 public sealed class RunFormatsTests
 {
     private const string Reboot = """ "from":"1","to":"2","default_kernel":"Old","is_reboot_requested":true """;
-    private const string BootKernel =
-        """{"change":"boot-kernel","from":"1","to":"2","default_kernel":"Old","is_requested":true}""";
+    private const string BootKernel = """
+        {"change":"boot-kernel","from":"1","to":"2","default_kernel":"Old","is_requested":true,"patches_before":""}
+        """;
+
+    private const string Nobody = "\"by\":\"\",\"requested\":null";
 
     [TestCase("null", "[]")]
     [TestCase($$"""{{{Reboot}},"update":null,"patch":null}""", $"[{BootKernel}]")]
     [TestCase(
         $$$"""{{{{Reboot}}},"patch":{"name":"p"},"update":{"id":"u","is_by_hook":false,"skips_reboot":false}}""",
-        $$"""[{"change":"install-packages","id":"u"},{{BootKernel}},"""
-            + """{"change":"load-patch","module":{"name":"p"}}]""")]
+        $$"""[{"change":"install-packages","id":"u",{{Nobody}},"is_undo":false,"leaving_patch":null},"""
+            + BootKernel + """,{"change":"load-patch","module":{"name":"p"}}]""")]
     [TestCase(
         $$$"""{{{{Reboot}}},"update":{"id":"u","is_by_hook":true,"skips_reboot":false,"is_tested":false}}""",
-        $$"""[{"change":"run-hook","id":"u","running":"1","expected":"2"},{{BootKernel}}]""")]
+        $$"""[{"change":"run-hook","id":"u","running":"1","expected":"2",{{Nobody}}},{{BootKernel}}]""")]
     [TestCase(
         $$$"""{{{{Reboot}}},"update":{"id":"u","is_by_hook":true,"skips_reboot":true}}""",
-        """[{"change":"run-hook","id":"u","running":"1","expected":"2"}]""")]
+        $$"""[{"change":"run-hook","id":"u","running":"1","expected":"2",{{Nobody}}}]""")]
     [TestCase($$"""{{{Reboot}},"update":7}""", $"[7,{BootKernel}]")]
     public void a_stored_reboot_becomes_a_list_of_changes(string stored, string changes) => Assert.That(
         Migrate($$"""{"new_kernel":{{stored}}}""", 4).ToJsonString(),
