@@ -6,6 +6,8 @@ namespace PcmkKpatch.Core.Cluster;
 /// <summary>An installed package.</summary>
 public sealed record InstalledPackage(string Name, string Version, string Architecture)
 {
+    public static bool IsLivePatch(string name) => name.StartsWith("kpatch-patch", StringComparison.Ordinal);
+
     /// <summary>The text has only characters that rpm allows in a name or version, and is no option.</summary>
     public static bool IsName(string text) => text is [not ('-' or '.'), ..]
         && text.All(c => char.IsAsciiLetterOrDigit(c) || "._+-~^:%{}".Contains(c, StringComparison.Ordinal));

@@ -62,7 +62,8 @@ public static class UpdateChecks
     {
         if (updater.ReadPrepared(work.Update!.Id) is not { Problem: null } prepared)
             return Catalogue.UpdateLost.With(node);
-        if (work.Kernel is { } kernel && kernel != running.Release && running.InForce != prepared.InForce)
+        if (work is { IsUndo: false, Kernel: { } kernel } && kernel != running.Release
+            && running.InForce != prepared.InForce)
         {
             if (!updater.RateKernel(kernel, prepared, running, node).IsKnown(out var whyNot, out var unknown))
                 return Catalogue.UpdateImpossible.With(node, unknown);

@@ -35,21 +35,29 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
 
     private void Note(UpdateRequest request, UpdateRequest? next)
     {
-        if (next != request && ports.Updates.Swap(request, next) && next?.IsOpenOn(Node) != true)
-            CleanUp();
+        if (next == request || !ports.Updates.Swap(request, next) || next?.IsOpenOn(Node) == true)
+            return;
+        // An exclusion may keep a package behind the file for good.
+        if (request.Kind == UpdateKind.Approved)
+            Following.NoteFollowed(ports.Candidates, request.Digest);
+        CleanUp();
     }
 
     private UpdateRequest? WatchAgreed(UpdateRequest request, Run? last)
     {
         // A hook may give each node another kernel, and the next node must try this one under load (law 12).
         if (HasUpdated(last, request))
-            return (request with { Kernel = last!.Work.Kernel! }).WithDone(Node);
+            return (request.AsksForHook ? request with { Kernel = last!.Work.Kernel! } : request).WithDone(Node);
         if (request.AsksForHook)
             return request;
         if (ports.Updater.ReadPrepared(request.Id) is not { Problem: null } prepared)
             return request.WithRefusal(Node, Catalogue.UpdateLost.With(Node).ToString());
-        var hasNothingToDo = prepared.Changes.Count == 0 && ports.Kernel.Read().Release == request.Kernel;
-        return hasNothingToDo ? request.WithDone(Node) : request;
+        var kernel = ports.Kernel.Read();
+        // Live patches do not wait for an update. If a newer one has come meanwhile, dnf would go back from it.
+        if (!prepared.IsUndo && prepared.Patch is { } patch && patch.Release == kernel.Release
+            && PatchStates.Check(new PatchChoice.Found(patch), kernel) == PatchState.NewerInForce)
+            ports.Updater.WritePrepared(prepared = prepared.WithoutPatch());
+        return Work.Of(request, kernel.Release, prepared).IsNeedless ? request.WithDone(Node) : request;
     }
 
     // If the node has gone back to its old kernel, it tries again after you have resumed the rollout.
@@ -85,7 +93,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
             return request.WithRefusal(Node, $"{prepared.Changes.Count} packages are too many to compare");
         // A restart of the cluster deletes it.
         if (ports.Updates.ReadList(Node) != own)
-            ports.Updates.PublishList(own);
+            ports.Updates.Publish(prepared);
         if (request.Ready.Contains(Node))
             return request;
         var others = new List<(string, IReadOnlyList<(string, string)>)>();
@@ -94,6 +102,12 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
             if (UpdateList.Parse(ports.Updates.ReadList(other), request.Id) is not { } packages)
                 return request;
             others.Add((other, packages));
+        }
+
+        foreach (var (other, _) in others)
+        {
+            if (ports.Updates.ReadRecord(other) is { } record && record.Id == request.Id)
+                ports.Updater.KeepCopy(other, record);
         }
 
         var issues = UpdateChecks.CheckVersions(Node, ports.Updater.ReadInstalled(), prepared, others);
@@ -117,7 +131,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
     {
         if (!ports.Updater.HasDownloads())
             return;
-        ports.Updates.PublishList("");
+        ports.Updates.Publish(null);
         ports.Updater.DeleteDownloads();
     }
 }
