@@ -35,19 +35,19 @@ public static class DueWork
         return wait is null ? due : [new() { Unusable = wait }];
     }
 
-    private static DueTask? ReadUpdate(UpdateRequest? request, KernelView kernel, NodePorts ports)
+    /// <summary>The task of that request on this node. Null if it has none.</summary>
+    public static DueTask? ReadUpdate(UpdateRequest? request, KernelView kernel, NodePorts ports)
     {
         if (request is null || !request.IsOpenOn(ports.Host.Node))
             return null;
         if (request.IsRefused)
             return new() { Unusable = Catalogue.UpdateRefused.With(request.RefusedBy, request.Reason) };
-        var work = Work.Of(request, kernel.Release);
         if (request is { IsAgreed: true, AsksForHook: true })
-            return new() { Work = work };
-        var prepared = request.IsAgreed ? ports.Updater.ReadPrepared(request.Id) : null;
-        if (prepared is null || (prepared.Changes.Count == 0 && kernel.Release == request.Kernel))
-            return new() { Unusable = Catalogue.UpdatePreparing.With() };
-        return new() { Work = work.With(InstallPackages.Of(prepared)).WithPatch(prepared.Patch) };
+            return new() { Work = Work.Of(request, kernel.Release) };
+        return request.IsAgreed && ports.Updater.ReadPrepared(request.Id) is { } prepared
+            && Work.Of(request, kernel.Release, prepared) is { IsNeedless: false } work
+            ? new() { Work = work }
+            : new() { Unusable = Catalogue.UpdatePreparing.With() };
     }
 
     /// <summary>A reboot comes first, because its run also loads the patch for the new kernel.</summary>

@@ -38,7 +38,7 @@ public sealed partial record Preflight
             || TrialSubject.Of(Work) is not { } wanted || Ports.Host.IsDebugStart)
             return TimeSpan.Zero;
         var planner = new TrialPlanner(Cluster, Ports.Trials.ReadHistories());
-        return planner.FindSubjects(Node, wanted, isKernelNew: Work.LeavesCluster).Count * Policy.Soak;
+        return planner.FindSubjects(Node, wanted, isKernelNew: Work.LeavesCluster, Work.IsUndo).Count * Policy.Soak;
     }
 
     // The closed window ends the list. So ask the later checks now: you can fix what they find before the window opens.
@@ -103,13 +103,16 @@ public sealed partial record Preflight
             : []);
     }
 
-    // With debug-start, you have asked for this node.
     // The trial needs to know which nodes have the update.
     private IEnumerable<Issue> CheckOthersHaveSeenUpdate() => Work.Update is null
         ? []
         : FleetChecks.CheckOthersHavePublished(Cluster)
             .Concat(FleetChecks.CheckOthersHaveSeen(Ports.Updates.Read(), Cluster));
 
+    private IEnumerable<Issue> CheckRequest() => Work.Update is { } update && Ports.Updates.Read() is { } request
+        && request.Id == update.Id ? ScheduleChecks.CheckRequest(request, Node, Policy, Now) : [];
+
+    // With debug-start, you have asked for this node.
     private IEnumerable<Issue> CheckRefuge() => Patch is not null && Drain == DrainMode.None && !Ports.Host.IsDebugStart
         ? FleetChecks.CheckRefuge(Patch, Cluster, Policy.NodeOrder())
         : [];

@@ -25,6 +25,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
 
         // May a run start at this time? The window comes last: if you must act, you learn it before the window opens.
         new(Scope.Cluster, Stage.Acquire, on => on.CheckPermission()),
+        new(Scope.Reboot, Stage.Acquire, on => on.CheckRequest()),
         new(Scope.Run, Stage.Acquire, on => on.CheckBeforeWindow()),
         new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckTimetable()),
 

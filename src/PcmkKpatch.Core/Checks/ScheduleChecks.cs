@@ -75,6 +75,15 @@ public static class ScheduleChecks
             yield return Catalogue.ScheduleTimeLeft.With(duration, timetable.Describe(closing), remedy);
     }
 
+    /// <summary>An update waits for its time, and an undo for the node that has failed.</summary>
+    public static IEnumerable<Issue> CheckRequest(UpdateRequest request, string node, Policy policy, Moment now)
+    {
+        if (request.At > now.Wall)
+            yield return Catalogue.ScheduleUpdate.With(policy.Timetable().Describe(request.At.Value));
+        if (request.Failure?.Node is { } failed && failed != node && request.IsOpenOn(failed))
+            yield return Catalogue.UpdateFailedFirst.With(failed);
+    }
+
     /// <summary>True if <see cref="CheckTimetable"/> finds issues with this id.</summary>
     public static bool IsOfTimetable(string id) => s_timetable.Contains(id);
 

@@ -63,6 +63,13 @@ internal abstract class PhaseSteps(RunContext context)
     protected PatchModule? ChoosePatch(Policy policy, string release) =>
         (Ports.ChoosePatch(policy, release) as PatchChoice.Found)?.Module;
 
+    // Choose the patch for the new kernel now. With patch=package this asks dnf, which may take minutes and needs the
+    // network, so it must not happen while the node is drained. If an undo takes a patch back, it is still installed.
+    protected Work WithPatch(Work work, Policy policy) =>
+        work is { Kernel: { } release, IsPredictable: true, Patch: null, TakesPatchBack: false }
+            ? work.WithPatch(ChoosePatch(policy, release))
+            : work;
+
     // First ask whether the run may continue. An abort works even if the cluster cannot be read.
     protected Outcome TryUnlessEnded(Run run, Func<Run, ClusterView, Outcome> phase)
     {

@@ -23,8 +23,14 @@ internal sealed class PackageSteps(RunContext context) : UpdateSteps(context)
     protected override Transaction ReadTransaction(Run run, string attempt) =>
         Ports.Updater.ReadTransaction(attempt, hook: null);
 
-    protected override void StartTransaction(Run run, string attempt, bool isRepair) =>
-        Ports.Updater.StartTransaction(attempt, ReadPrepared(run), isRepair);
+    protected override void StartTransaction(Run run, string attempt, bool isRepair)
+    {
+        var prepared = ReadPrepared(run);
+        // If the package stays after all, the next self-check puts the file back.
+        if (prepared.LeavingPatch is { } build && Ports.Boot.RemoveBuilds([build]) is { } failure)
+            throw new ToolFailedException("the live patch of the update", null, failure);
+        Ports.Updater.StartTransaction(attempt, prepared, isRepair);
+    }
 
     // dnf exits with 0 after many failures, so only the RPM database counts (law 9).
     protected override Outcome CheckResult(Run run, string? error)
@@ -49,6 +55,8 @@ internal sealed class PackageSteps(RunContext context) : UpdateSteps(context)
         // A scriptlet has failed. The RPM database does not show that.
         if (error is not null)
             return RepairOnce(run) ?? ParkAfterUpdate(run, error);
+        if (run.Work.TakesPatchBack)
+            new PatchKeeper(Ports).FallBackToOwnPatch(run);
         Ports.Updater.NoteNeedsRepair(run.Update!.Id, false);
         return ContinueUpdated(run);
     }

@@ -32,7 +32,7 @@ internal sealed class RebootSteps(RunContext context) : ChangeSteps(context)
             planned = planned with { To = Ports.BootLoader.ReadNextKernel().OrNull() ?? planned.From };
         return (PrepareBootLoader(planned) ?? FindWhyNoReturn(run)) is { } failure
             ? ParkAfterUpdate(run.With(planned), failure)
-            : GoToNext(run.With(WithRebootRequested(planned)));
+            : GoToNext(WithRebootRequested(run, planned, Fact.Try(Ports.Kernel.Read).OrNull()));
     }
 
     // The new kernel may have no initramfs. If this fails, the old one can still be chosen at the console.
@@ -40,7 +40,7 @@ internal sealed class RebootSteps(RunContext context) : ChangeSteps(context)
 
     // A reboot is the way out, so it must not start the new kernel again.
     public override Run PrepareParking(Run run) =>
-        Planned(run) is { DefaultKernel: DefaultKernel.New } planned && planned.To != planned.From
+        Planned(run) is { DefaultKernel: DefaultKernel.New } planned && planned.To != planned.From && !run.Work.IsUndo
         && Ports.BootLoader.SetDefault(planned.From) is null
             ? run.With(planned with { DefaultKernel = DefaultKernel.Old })
             : run;
@@ -116,7 +116,7 @@ internal sealed class RebootSteps(RunContext context) : ChangeSteps(context)
     {
         if (Departure.FindWhyNotLeave(run, kernel) is { } why)
             return Fail(run, Verdict.Refused, why);
-        return AtOnce(run.With(WithRebootRequested(planned)));
+        return AtOnce(WithRebootRequested(run, planned, kernel));
     }
 
     private Outcome RequestReboot(Run run)
@@ -126,17 +126,22 @@ internal sealed class RebootSteps(RunContext context) : ChangeSteps(context)
         // call may fail after it has made the change.
         if (planned.DefaultKernel == DefaultKernel.Old && !TryOnce(planned) && !TryOnce(planned))
             return AtOnce(run.With(planned with { DefaultKernel = DefaultKernel.New }));
+        // A parked node has its patch on probation, so that a reboot quarantines it. But you have blamed the update.
+        if (run.Work.IsUndo)
+            Probation.EndForShutdown();
         // The reboot is orderly: the cluster software stops first, so nobody fences the node.
         Ports.Host.Reboot();
         return Wait(run, Minute, $"rebooting {run.Node} into {planned.To}");
     }
 
     // Journal this before the boot loader is changed, and before the request, which soon stops the worker.
-    private static BootKernel WithRebootRequested(BootKernel planned) => planned with
+    // The kernel of an undo is not only tried once: the node has run it before, and you do not want the other one.
+    private static Run WithRebootRequested(Run run, BootKernel planned, KernelView? kernel) => run.With(planned with
     {
-        DefaultKernel = planned.To == planned.From ? DefaultKernel.New : DefaultKernel.Old,
+        PatchesBefore = string.Join(' ', kernel?.NamesInForce ?? []),
+        DefaultKernel = planned.To == planned.From || run.Work.IsUndo ? DefaultKernel.New : DefaultKernel.Old,
         IsRequested = true,
-    };
+    });
 
     private bool TryOnce(BootKernel planned) =>
         Ports.BootLoader.TryOnce(planned.To, afterwards: planned.From) is null;

@@ -9,6 +9,8 @@ public static class ParkedAdvice
     /// <summary>The reason begins with this if the packages of an update are not as they should be.</summary>
     public const string AfterUpdate = "the update has failed: ";
 
+    public const string HowToUndo = "take the update back: pcmk-kpatch update --undo";
+
     private const string NotRebooted = "; not rebooted, because ";
     private const string Staying = "; its services stay there, because ";
 
@@ -21,15 +23,17 @@ public static class ParkedAdvice
 
     /// <param name="token">The token of the parked node.</param>
     /// <param name="view">The cluster. Null if the advice must not change with it, as in a notice.</param>
-    /// <param name="isUpdateRequested">The other nodes are still to get an update.</param>
-    public static string Find(Token token, ClusterView? view = null, bool isUpdateRequested = true)
+    /// <param name="requested">The update that the other nodes are still to get. Null if there is none.</param>
+    public static string Find(Token token, ClusterView? view = null, UpdateKind? requested = UpdateKind.All)
     {
         var (node, reason) = (token.Node, token.Reason);
         if (reason.StartsWith(AfterUpdate, StringComparison.Ordinal))
             return $"fix that cause, and repeat the update. On {node}: pcmk-kpatch update --repair";
         var isUpdated = token.Use == TokenUse.Update;
-        if (isUpdated && isUpdateRequested)
+        if (isUpdated && requested is UpdateKind.Hook or UpdateKind.HookAndReboot)
             return $"leave {node} parked, and withdraw the update for the other nodes: pcmk-kpatch update --cancel";
+        if (isUpdated && requested is not null)
+            return HowToUndo;
         if (FindObstacle(node, reason, view) is { } obstacle)
             return $"do not reboot {node} yet, because that is not safe. {obstacle}";
         if (StartsSameKernel(reason))
@@ -39,8 +43,8 @@ public static class ParkedAdvice
         }
 
         var when = view is null ? "when all other nodes are online, " : "";
-        var first = isUpdated ? "if one of its new packages is the cause, first downgrade or replace that. Then " : "";
-        return $"{when}{first}reboot {node}. It then returns to service by itself: {HowToReboot(node, view)}";
+        var first = isUpdated ? $"if a package from dnf is the cause, {HowToUndo}. Otherwise, " : "";
+        return $"{first}{when}reboot {node}. It then returns to service by itself: {HowToReboot(node, view)}";
     }
 
     // On another node, the plain command would reboot the one that has the services.

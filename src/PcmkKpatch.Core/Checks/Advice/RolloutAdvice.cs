@@ -49,8 +49,14 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
             return $"no node loads the quarantined patch again, so {Resume}";
         var (verdict, node) = (EnumText.Parse<Verdict>(HaltingRun?.Verdict ?? ""), Blame.FindFailedNode(Token)!);
         var isChangeBad = verdict is Verdict.RebootFailed or Verdict.Unhealthy or Verdict.TrialFailed;
+        var isOpen = Update is not null && Update.Id == HaltingRun?.Update;
+        var mayUndo = HaltingRun is { IsUndo: false } run && (isOpen ? !Update!.AsksForHook : run.Updated > 0);
+        if (mayUndo && verdict is Verdict.Unhealthy or Verdict.TrialFailed)
+            return ParkedAdvice.HowToUndo;
+        if (mayUndo && verdict == Verdict.ResourcesMissing)
+            return $"{FindFirstStep(verdict, node, hasPatch: false)}. Then {Resume}. Or {ParkedAdvice.HowToUndo}";
         // With "resume" alone, a node would be drained for the same again.
-        if (isChangeBad && Update is { } update && update.Id == HaltingRun!.Update)
+        if (isChangeBad && isOpen)
             return $"withdraw the update, so that no node gets it again: pcmk-kpatch update --cancel && {Continue}";
         var step = FindFirstStep(verdict, node, hasPatch: HaltingRun?.Patch is not null);
         return step is null ? Resume : $"{step}. Then {Resume}";

@@ -51,6 +51,8 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         new UpdatePreparation(Ports, Clock).Step(policy);
         var kernel = Ports.Kernel.Read();
         var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, Ports) : [new DueTask()];
+        if (due is [{ Work.IsUndo: true }, ..] && new UndoSteps(Context).EndHalt(run, token) is { } resumed)
+            return resumed;
         // A rehearsal, and a run that you start by hand, do not need an allowed rollout.
         var isPrivate = token is null && (run.Rehearsal is not null || Ports.Host.IsDebugStart);
         var checks = PreflightOf(run.With(Work.None), kernel) with
@@ -65,7 +67,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         if (choice is { Chosen: null, Refused.Count: 0 })
             return EndWithoutWork();
         if (choice.Chosen is not { } chosen)
-            return Stay(WaitFor(run, choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported)));
+            return Stay(WaitFor(run, ChooseReported(choice, due)));
         if (LateNodes.Find(asked) is { } late)
             return Stay(WaitFor(run, late));
         // The gate chooses the patch for the running kernel again.
@@ -85,20 +87,23 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         return Stay(StepResult.Done("no patch is due on this node"));
     }
 
+    // The request in the CIB only shows the update, so its node names the patch.
+    private static Issue ChooseReported(DueChoice choice, IReadOnlyList<DueTask> due)
+    {
+        var issue = choice.Refused.Select(refused => refused.Why).Aggregate(ChooseReported);
+        return due[0].Work.Update is not null && DueWork.FindPatch(due) is { } patch && !issue.Kind.ActionRequired
+            ? issue with { Why = $"the live patch {patch.Name} is due, too, but {issue.Why}" }
+            : issue;
+    }
+
     // A reboot and a patch may be due. If the patch only waits for its window, report what prevents the reboot. But do
     // not ask you yet whether to reboot: after the load, the node checks again whether that can wait.
     private static Issue ChooseReported(Issue ofReboot, Issue ofPatch) =>
-        (ScheduleChecks.IsOfTimetable(ofPatch.Id) && ofReboot.Id != Catalogue.RebootNeedUnknown.Id)
+        (ScheduleChecks.IsOfTimetable(ofPatch.Id) && ofReboot.Id != Catalogue.RebootNeedUnknown.Id
+            && ofReboot.Id != Catalogue.ScheduleUpdate.Id)
         || ofReboot.Id == Catalogue.UpdateRefused.Id || ofPatch.Id == Catalogue.ApprovedPending.Id
             ? ofReboot
             : ofPatch;
-
-    // Choose the patch for the new kernel now. With patch=package this asks dnf, which may take minutes and needs the
-    // network, so it must not happen while the node is drained.
-    private Work WithPatch(Work work, Policy policy) =>
-        work is { Kernel: { } release, IsPredictable: true, Patch: null }
-            ? work.WithPatch(ChoosePatch(policy, release))
-            : work;
 
     private Run WithRequestedRehearsal(Run run)
     {
@@ -123,6 +128,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
             && run.Policy.Timetable().Open(Now.Wall) is null;
         // Each question about the replicas logs in to a database.
         var isLong = isClosed || ScheduleChecks.IsOfTimetable(issue.Id) || issue.Id == Catalogue.ScheduleMinAge.Id
+            || issue.Id == Catalogue.ScheduleUpdate.Id
             || issue.Id == Catalogue.ReplicaBehind.Id || issue.Id == Catalogue.ReplicaUnknown.Id;
         var poll = isLong ? s_windowPoll : IdlePoll;
         // Before the first rollout, it is normal that none is allowed. Later, something has deleted the token. A run

@@ -48,6 +48,17 @@ public sealed class PatchKeeper(NodePorts ports)
         return true;
     }
 
+    /// <summary>An undo has taken back the patch in force. So the next boot gets the one of this run instead.</summary>
+    public void FallBackToOwnPatch(Run run)
+    {
+        var (patch, policy) = (run.Work.Patch, run.Policy);
+        ports.Copies.WriteFallback(patch is null || policy.Persist == Persist.No || !ports.Copies.Keep(patch)
+            ? null
+            : new Fallback(
+                run.Boot, patch.Release, [new(patch.Name, patch.BuildId)], Replacement: "", policy.Loader,
+                policy.TransitionTimeout));
+    }
+
     /// <summary>The run has succeeded. If this cannot be noted, the next boot notices it.</summary>
     public void NoteSuccess() => _ = Fact.Try(() =>
     {

@@ -86,7 +86,10 @@ internal sealed class TurnOrder(
     // The other nodes that would take the token now. In a rehearsal, those that have taken part wait for its end.
     private static IEnumerable<string> FindWaiting(Run run, ClusterView view, IReadOnlyList<string> open)
     {
-        var waiting = view.FindOthersInService().Where(node => NodeState.Parse(node.State).IsWaitingForToken)
+        // A node that waits for the time of an update holds up no live patch.
+        bool IsWaiting(NodeState state) =>
+            state.IsWaitingForToken && (run.Update is not null || state.Cause != Catalogue.ScheduleUpdate.Id);
+        var waiting = view.FindOthersInService().Where(node => IsWaiting(NodeState.Parse(node.State)))
             .Select(node => node.Name);
         return run.Rehearsal is null ? waiting : waiting.Intersect(open);
     }
@@ -108,8 +111,9 @@ internal sealed class TurnOrder(
         return SaysNothingOfPatch(state) && (lacksPatch || open.Contains(node.Name));
     }
 
-    // While no window is open, a node rather says what prevents its reboot.
+    // While no window is open, a node rather says what prevents its reboot or its update.
     private static bool SaysNothingOfPatch(NodeState state) => state == NodeState.Idle
+        || state.Cause == Catalogue.ScheduleUpdate.Id
         || state.Cause == Catalogue.ScheduleTooShort.Id || state.Cause.StartsWith("reboot.", StringComparison.Ordinal);
 
     // The nodes that have not taken part in this rehearsal yet. None in a real run.

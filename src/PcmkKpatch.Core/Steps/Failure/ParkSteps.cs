@@ -36,8 +36,9 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
                 run, IdlePoll, NodeState.JoinRemedy($"parked: {NodeState.Outage}", whatHelps));
         }
 
-        var whatToDo = ParkedAdvice.Find(parked);
-        return WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {reason}", whatToDo));
+        var whatToDo = ParkedAdvice.Find(parked, requested: run.Work.IsPredictable ? UpdateKind.All : UpdateKind.Hook);
+        return new UndoSteps(Context).TakeOver(run, parked)
+            ?? WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {reason}", whatToDo));
     }
 
     // If this is unknown now, the last answer counts. So the node is always reported as parked, and not once more with
@@ -52,8 +53,9 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
     private Token KeepTokenParked(Run run, string reason)
     {
         var token = Ports.Tokens.Read();
-        // The advice depends on whether the packages may be the cause.
-        var use = run is { Update: not null, Verdict: not Verdict.RebootFailed } ? TokenUse.Update : run.UseOfToken();
+        // The advice depends on whether new packages may be the cause.
+        var isUpdated = run is { Update: not null, Work.IsUndo: false, Verdict: not Verdict.RebootFailed };
+        var use = isUpdated ? TokenUse.Update : run.UseOfToken();
         var build = run.Patch?.BuildId ?? token?.Build ?? "";
         var parked = Token.Parked(run.Node, run.Id, run.Boot, Now.Wall, reason, use, build);
         var isWritten = token is { State: TokenState.Parked } && (token.Run, token.Reason) == (run.Id, parked.Reason);

@@ -15,7 +15,8 @@ internal abstract class UpdateSteps(RunContext context) : ChangeSteps(context)
     // This phase has no time limit, because a transaction that is killed leaves the node half updated.
     public Outcome Update(Run run)
     {
-        var attempt = $"{run.Id}-{run.Update!.Repairs}";
+        // The run of a parked node has had attempts before its undo.
+        var attempt = $"{run.Id}-{(run.Work.IsUndo ? "undo-" : "")}{run.Update!.Repairs}";
         var transaction = ReadTransaction(run, attempt);
         var progress = DescribeWork(run);
         return transaction.State switch

@@ -38,7 +38,7 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
             return null;
         var planner = new TrialPlanner(view, Ports.Trials.ReadHistories());
         var passed = run.Trial is { Step: TrialStep.Passed } ? run.Trial : null;
-        var subjects = planner.FindSubjects(run.Node, wanted, run.Work.LeavesCluster);
+        var subjects = planner.FindSubjects(run.Node, wanted, run.Work.LeavesCluster, run.Work.IsUndo);
         // They are tried in their order. Only a drain that comes after a trial begins that order again.
         var reached = run.Phase == Phase.Gate || passed is { IsDrained: true } ? run.Trial?.Subject : null;
         if (subjects.Contains(reached))

@@ -53,6 +53,8 @@ public sealed class AdviceTests
         var advice = new RolloutAdvice(Views.Cluster, s_halted, [new("a", [RunSummary.Of(failed)])]);
 
         Assert.That((advice with { Update = request }).HowToContinue(), Does.EndWith($"update --cancel && {Resume}"));
+        advice = advice with { Histories = [new("a", [RunSummary.Of(failed with { Verdict = Verdict.Unhealthy })])] };
+        Assert.That((advice with { Update = request }).HowToContinue(), Does.EndWith(": pcmk-kpatch update --undo"));
     }
 
     [Test]
@@ -122,10 +124,11 @@ public sealed class AdviceTests
             Does.EndWith(": ssh a systemctl reboot"));
     }
 
-    [Test]
-    public void a_bad_update_is_withdrawn_before_anything_else([Values] bool isRequested) => Assert.That(
-        ParkedAdvice.Find(Parked("db has failed", TokenUse.Update), Views.Cluster, isRequested),
-        Does.Match(isRequested ? ": pcmk-kpatch update --cancel$" : "downgrade.*: systemctl reboot$"));
+    [TestCase(UpdateKind.All, ": pcmk-kpatch update --undo$")]
+    [TestCase(UpdateKind.Hook, ": pcmk-kpatch update --cancel$")]
+    [TestCase(null, "--undo.*: systemctl reboot$")]
+    public void a_bad_update_is_stopped_before_anything_else(UpdateKind? requested, string advice) => Assert.That(
+        ParkedAdvice.Find(Parked("db has failed", TokenUse.Update), Views.Cluster, requested), Does.Match(advice));
 
     [Test]
     public void a_node_that_still_has_its_services_is_not_rebooted() => Assert.That(
