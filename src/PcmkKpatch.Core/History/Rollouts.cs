@@ -150,7 +150,7 @@ public sealed record PastRollout(IReadOnlyList<PastRun> Runs)
         }
     }
 
-    /// <summary>Who started runs by hand.</summary>
+    /// <summary>Who started its runs, or requested its update.</summary>
     public IReadOnlyList<string> StartedBy =>
         [.. Runs.Select(run => run.Summary.StartedBy).OfType<string>().Distinct(StringComparer.Ordinal)];
 
@@ -161,7 +161,7 @@ public sealed record PastRollout(IReadOnlyList<PastRun> Runs)
         {
             var names = Patches.Select(patch => patch.Name).Distinct(StringComparer.Ordinal).ToList();
             if (IsUpdate)
-                names.Insert(0, "package update");
+                names.Insert(0, Runs.Any(run => run.Summary.IsUndo) ? "undo of an update" : "package update");
             var results = LastOfEach
                 .GroupBy(run => run.Word, StringComparer.Ordinal)
                 .Select(runs => $"{Describe(runs.Key)} {string.Join(", ", runs.Select(run => run.Node))}");

@@ -26,7 +26,7 @@ public sealed record RunSummary
     /// <summary>Never before <see cref="Began"/>.</summary>
     public required DateTimeOffset Ended { get; init; }
 
-    /// <summary>Who started the run by hand, or null.</summary>
+    /// <summary>Who started the run, or requested its update. Null if that is unknown.</summary>
     public string? StartedBy { get; init; }
 
     /// <summary>The patch's module name; null if the run had not chosen a patch.</summary>
@@ -46,6 +46,18 @@ public sealed record RunSummary
 
     /// <summary>How many packages that update has changed; null if the run has not installed them all.</summary>
     public int? Updated { get; init; }
+
+    /// <summary>When that update was requested, or null.</summary>
+    public DateTimeOffset? Requested { get; init; }
+
+    /// <summary>It has taken an earlier one back.</summary>
+    public bool IsUndo { get; init; }
+
+    /// <summary>The kernel before the run; null if it has not come back from a reboot with the planned one.</summary>
+    public string? OldKernel { get; init; }
+
+    /// <summary>The same after it.</summary>
+    public string? NewKernel { get; init; }
 
     /// <summary>The live patches that were in force before.</summary>
     public IReadOnlyList<string> From { get; init; } = [];
@@ -98,6 +110,8 @@ public sealed record RunSummary
         var ended = run.Ended is { } end && end > began ? end : began;
         var phases = run.Timeline.Where(start => start.Phase != Phase.Acquire);
         var starts = phases.Select(start => (start.Phase.Word(), start.At - began));
+        var reboot = run.Work.Find<BootKernel>();
+        var boot = run.HasReachedKernel || run.Update is { IsRebooted: true } ? reboot : null;
         return new()
         {
             Id = run.Id,
@@ -105,14 +119,18 @@ public sealed record RunSummary
             Reason = run.Reason,
             Began = began,
             Ended = ended,
-            StartedBy = run.StartedBy,
+            StartedBy = run.Update is { By: [_, ..] by } ? by : run.StartedBy,
             Patch = run.Patch?.Name,
             Build = run.Patch?.BuildId,
             Kernel = run.Patch?.Release,
             Package = run.Patch?.Package,
             Update = run.Update?.Id,
             Updated = run.Update is { IsInstalled: true } update ? update.Packages : null,
-            From = run.PatchBaseline ?? [],
+            Requested = run.Update?.Requested,
+            IsUndo = run.Work.IsUndo,
+            OldKernel = boot?.From,
+            NewKernel = boot?.To,
+            From = reboot?.PatchesBefore.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? run.PatchBaseline ?? [],
             TimesPostponed = run.TimesPostponed,
             Phases = PhaseTime.Between([.. starts], ended - began),
             Drain = run.DrainRecord ?? new(),
@@ -151,6 +169,10 @@ public sealed record RunSummary
             Package = words.Text("package"),
             Update = words.Text("update"),
             Updated = int.TryParse(words.Text("updated"), CultureInfo.InvariantCulture, out var count) ? count : null,
+            Requested = words.Moment("asked"),
+            IsUndo = words.Text("undo") is not null,
+            OldKernel = words.Text("old"),
+            NewKernel = words.Text("new"),
             From = words.List("from"),
             TimesPostponed = times,
             Phases = PhaseTime.Between(
@@ -178,6 +200,10 @@ public sealed record RunSummary
         // The next node needs these, so they are no details.
         if (Update is not null)
             text += $" update={CibText.Escape(Update)} updated={Updated}";
+        if (Requested is { } asked)
+            text += $" asked={CibText.Of(asked)}{(IsUndo ? " undo=yes" : "")}";
+        if (OldKernel is not null)
+            text += $" old={CibText.Escape(OldKernel)} new={CibText.Escape(NewKernel!)}";
         if (Trial is not null)
             text += $" {Trial.Text(MostResources)}";
         if (!withDetails)
@@ -215,68 +241,4 @@ public sealed record PhaseTime(string Name, TimeSpan After, TimeSpan Took)
 
     private static TimeSpan Limit(TimeSpan time, TimeSpan longest) =>
         TimeSpan.FromTicks(Math.Clamp(time.Ticks, 0, longest.Ticks));
-}
-
-/// <summary>
-/// The last runs of one node, as one value in the CIB. So every node knows how a rollout went on the others, even if
-/// they are down.
-/// </summary>
-/// <param name="Node">The node.</param>
-/// <param name="Runs">Its last runs, the newest first.</param>
-public sealed record NodeHistory(string Node, IReadOnlyList<RunSummary> Runs)
-{
-    /// <summary>The longest text. With 32 nodes this makes the CIB at most 128 kB larger.</summary>
-    public const int LongestText = 4000;
-
-    public const int MostRuns = 3;
-
-    private const string Form = "history v1 ";
-
-    /// <summary>Writes the last runs. If the text gets too long, the older runs lose their details first.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="ended">The runs that ended, the newest first.</param>
-    public static string Text(string node, IEnumerable<Run> ended)
-    {
-        var head = $"{Form}node={CibText.Escape(node)}";
-        var runs = ended.Take(MostRuns).Select(RunSummary.Of).ToList();
-        for (var count = runs.Count; count > 0; count--)
-        {
-            for (var detailed = count; detailed >= 0; detailed--)
-            {
-                var words = runs.Take(count).Select((run, i) => run.Text(withDetails: i < detailed));
-                var text = $"{head} {string.Join(' ', words)}";
-                if (text.Length <= LongestText)
-                    return text;
-            }
-        }
-
-        return head;
-    }
-
-    /// <summary>Reads such a text; null if it has another form. Skips words that do not form a run.</summary>
-    public static NodeHistory? Parse(string text) => NodeOf(text) is { } node
-        ? new(node, [.. SplitRuns(text).Select(RunSummary.Parse).OfType<RunSummary>()])
-        : null;
-
-    /// <summary>The node of such a text; null if it has another form.</summary>
-    public static string? NodeOf(string text) => text.StartsWith(Form, StringComparison.Ordinal)
-        && CibText.Field(text[Form.Length..].Split(' ', 2)[0], "node") is { Length: > 0 } node ? node : null;
-
-    /// <summary>The words of each run in such a text, the newest run first.</summary>
-    internal static List<List<string>> SplitRuns(string text)
-    {
-        var runs = new List<List<string>>();
-        foreach (var word in text.Split(' '))
-        {
-            if (word.StartsWith("run=", StringComparison.Ordinal))
-                runs.Add([]);
-            if (runs.Count > 0)
-                runs[^1].Add(word);
-        }
-
-        return runs;
-    }
-
-    /// <summary>The node may have older runs than those in the text: it has its most runs, or little room.</summary>
-    internal static bool MayLackRuns(string text, int runs) => runs >= MostRuns || text.Length > LongestText / 2;
 }

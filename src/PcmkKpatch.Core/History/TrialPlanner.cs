@@ -12,11 +12,17 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
     /// What other nodes have got before this one: the most that any of them has, and then each part that further nodes
     /// have, such as the new kernel without its patch. Each gets a trial. Empty if this node is the first.
     /// </summary>
-    public IReadOnlyList<TrialSubject> FindSubjects(string node, TrialSubject wanted, bool isKernelNew)
+    /// <param name="node">This node.</param>
+    /// <param name="wanted">What it is to get.</param>
+    /// <param name="isKernelNew">It reboots.</param>
+    /// <param name="isUndo">Then a node that has the kernel without the update has not changed at all.</param>
+    public IReadOnlyList<TrialSubject> FindSubjects(
+        string node, TrialSubject wanted, bool isKernelNew, bool isUndo = false)
     {
         TrialSubject[] whole = isKernelNew ? [wanted, wanted with { Patch = null }] : [wanted];
         // The first node of an update may get a patch or a kernel that another node has got without it.
-        var parts = whole.Where(subject => subject.Update is not null).Select(subject => subject with { Update = null })
+        var parts = whole.Where(subject => subject.Update is not null && !isUndo)
+            .Select(subject => subject with { Update = null })
             .Where(part => view.Node(node) is not { } own || !part.IsPublishedBy(own));
         var (subjects, nodes) = (new List<TrialSubject>(), new HashSet<string>());
         foreach (var subject in whole.Concat(parts))
