@@ -66,7 +66,16 @@ public sealed record Approval
         ];
     }
 
+    public IReadOnlyList<string> ListNames() => [.. Packages.Select(package => package.Name).Distinct()];
+
     public bool Rejects(string build) => Rejected.Any(patch => patch.Build == build);
+
+    /// <summary>The kernel that a node is to run. None goes back to an older one.</summary>
+    public string ChooseKernel(string running) => KernelRelease.IsNewer(Kernel, than: running) ? Kernel : running;
+
+    /// <summary>That node needs an update for this file.</summary>
+    public bool IsAhead(string running, Func<IEnumerable<InstalledPackage>> readInstalled) =>
+        ChooseKernel(running) != running || (Packages.Count > 0 && FindBehind(readInstalled()).Count > 0);
 
     /// <summary>The packages of this file of which that node only has older versions.</summary>
     public IReadOnlyList<InstalledPackage> FindBehind(IEnumerable<InstalledPackage> installed)
@@ -97,6 +106,6 @@ public sealed record Approval
     // rpm also lists the keys of repositories.
     private static IEnumerable<IGrouping<(string Name, string Architecture), InstalledPackage>> GroupComparable(
         IEnumerable<InstalledPackage> packages) => packages
-        .Where(one => one.Name != "gpg-pubkey" && !one.Name.StartsWith("kpatch-patch", StringComparison.Ordinal))
+        .Where(one => one.Name != "gpg-pubkey" && !InstalledPackage.IsLivePatch(one.Name))
         .GroupBy(package => (package.Name, package.Architecture));
 }

@@ -53,12 +53,29 @@ internal sealed class Following(NodePorts ports, Policy policy)
         var digests = FollowingChecks.DescribeFiles(selection);
         if (Candidates.ReadDigests().GetValueOrDefault(ports.Host.Node) != digests)
             Candidates.PublishDigests(digests);
-        if (request is { Kind: UpdateKind.Approved } && IsOutdated(request, selection))
-            _ = ports.Updates.Swap(request, null);
-        else if (request is null && selection.InEffect is { } file
-            && !selection.Has(file.Digest, CandidateMark.Followed))
-            CatchUp(selection, file);
+        if (request is { Kind: UpdateKind.All or UpdateKind.Security, Digest: "", IsUnreadable: false })
+            Withdraw(request, "the cluster follows an approved file now");
+        else if (request is { Kind: UpdateKind.Approved } && FindWhyOutdated(request, selection) is { } why)
+            Withdraw(request, why);
+        else if (selection.InEffect is { } file && !selection.Has(file.Digest, CandidateMark.Followed))
+            CatchUp(selection, file, request);
     }
+
+    /// <summary>No node requests an update for that file any more.</summary>
+    public static void NoteFollowed(ICandidates candidates, string digest)
+    {
+        if (candidates.ReadKept().Any(kept => kept.Id == digest))
+            candidates.Mark(digest, CandidateMark.Followed);
+    }
+
+    private void Withdraw(UpdateRequest request, string why)
+    {
+        if (ports.Updates.Swap(request, null))
+            Announce(Event.UpdateWithdrawn, $"withdrawn, because {why}: {request.DescribeWithOrigin()}");
+    }
+
+    private void Announce(Event which, string what) =>
+        ports.Updates.Announce(new(which, ports.Host.Node, what), policy);
 
     private void Tidy(Func<Candidate, bool> isWanted)
     {
@@ -73,40 +90,48 @@ internal sealed class Following(NodePorts ports, Policy policy)
     }
 
     // An update that has reached a node is finished first, so that the nodes do not stay different.
-    private bool IsOutdated(UpdateRequest request, Selection selection)
+    private string? FindWhyOutdated(UpdateRequest request, Selection selection)
     {
         if (request.IsRefused && Candidates.Now - request.Since > s_betweenTries)
-            return true;
+            return "it was refused, and is tried again";
         var hasBegun = !request.IsRefused
             && (request.Done.Count > 0 || ports.Tokens.Read() is { State: TokenState.Held or TokenState.Parked });
         return !hasBegun && selection.Current.OrNull() is { } current && selection.InEffect?.Digest != request.Digest
-            && Checks.FindDifference(selection, current, ports.Cluster.Read(asksDc: false)) is null;
+            && Checks.FindDifference(selection, current, ports.Cluster.Read(asksDc: false)) is null
+            ? "another file is approved now"
+            : null;
     }
 
-    private void CatchUp(Selection selection, Approval file)
+    private void CatchUp(Selection selection, Approval file, UpdateRequest? request)
     {
+        // What you take back must not come again by itself.
+        if (request is { IsUndo: true, IsAgreed: true })
+            Candidates.Mark(file.Digest, CandidateMark.Followed);
+        if (request is { Kind: UpdateKind.Approved or UpdateKind.Undo })
+            return;
         var view = ports.Cluster.Read(asksDc: false);
         // While a node is away for its run, it would be left out.
         if (Checks.FindDifference(selection, selection.Current.OrNull()!, view) is not null
             || ports.Tokens.Read() is { State: TokenState.Held or TokenState.Parked })
             return;
         var running = ports.Kernel.Read().Release;
-        var isKernelBehind = KernelRelease.IsNewer(file.Kernel, than: running);
-        if (!isKernelBehind && (file.Packages.Count == 0 || file.FindBehind(ports.Updater.ReadInstalled()).Count == 0))
+        if (!file.IsAhead(running, ports.Updater.ReadInstalled))
         {
             Candidates.Mark(file.Digest, CandidateMark.Followed);
             return;
         }
 
-        _ = ports.Updates.Swap(null, new UpdateRequest
+        var next = new UpdateRequest
         {
             Id = string.Concat(ports.Host.NewRunId().Where(char.IsAsciiLetterOrDigit)),
             Kind = UpdateKind.Approved,
             Digest = file.Digest,
-            Kernel = isKernelBehind ? file.Kernel : running,
+            Kernel = file.ChooseKernel(running),
             Nodes = [.. Checks.FindParticipants(view).Union([ports.Host.Node])],
             By = ports.Host.Node,
             Since = Candidates.Now,
-        });
+        };
+        if (request is null && ports.Updates.Swap(null, next))
+            Announce(Event.UpdateRequested, $"requested: {next.Describe()}, because they are in {policy.Approved}");
     }
 }

@@ -37,7 +37,7 @@ internal sealed class FollowingChecks(NodePorts ports, Policy policy)
     public IEnumerable<Issue> CheckReboot(Work work, Func<ClusterView> readCluster)
     {
         var selection = Selection.Of(policy, ports);
-        if (policy.Approved is null || !work.IsPredictable)
+        if (policy.Approved is null || !work.IsPredictable || work.IsUndo)
             return [];
         if (!selection.Current.IsKnown(out var current, out var why))
             return [Catalogue.ApprovedUnreadable.With(policy.Approved, why)];

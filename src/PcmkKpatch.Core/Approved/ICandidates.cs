@@ -52,6 +52,6 @@ public enum CandidateMark
     /// <summary>It need not wait for min_age.</summary>
     Expedited,
 
-    /// <summary>This node has the kernel and the packages of this approved file, or newer ones.</summary>
+    /// <summary>This node has all that it may get of this approved file, or you have taken that back.</summary>
     Followed,
 }

@@ -25,6 +25,9 @@ public sealed class ApprovalTests
     [Test]
     public void it_prints_what_it_has_read() => Assert.That(s_sample.Text, Is.EqualTo(Sample));
 
+    [Test]
+    public void it_names_its_packages() => Assert.That(s_sample.ListNames(), Is.EqualTo(["app", "kernel-core", "lib"]));
+
     [TestCase("\n", "\r\n")]
     [TestCase("\n", "\r")]
     [TestCase("\n", "  # why\n\n")]
