@@ -26,6 +26,9 @@ public static class AttributeNames
     /// <summary>Before an update: the versions that the node is about to install. Private, too.</summary>
     public const string Update = "kpatch-update";
 
+    /// <summary>The same in full and compressed, with the old versions and what is skipped. Private, too.</summary>
+    public const string UpdateRecord = "kpatch-update-record";
+
     /// <summary>The digests of the approved file, and of the one that is old enough. Private, too.</summary>
     public const string Approved = "kpatch-approved";
 
@@ -49,6 +52,9 @@ public static class AttributeNames
     /// <summary>Whether the reboot into a newer kernel can wait, and what is known about it.</summary>
     public const string Reboot = "kpatch-reboot";
 
+    /// <summary>How many security advisories the node has not installed, by their severity.</summary>
+    public const string Security = "kpatch-security";
+
     /// <summary>Since when the node has had this kernel, these patches, versions and packages.</summary>
     public const string Since = "kpatch-since";
 
@@ -62,5 +68,5 @@ public static class AttributeNames
     /// These are out of date if the agent is stopped and the node is not in a run. The others stay valid.
     /// </summary>
     public static IReadOnlyList<string> OfAgent { get; } =
-        [State, Kernel, NextKernel, Patch, Version, Packages, Reboot, Since, Product];
+        [State, Kernel, NextKernel, Patch, Version, Packages, Reboot, Security, Since, Product];
 }

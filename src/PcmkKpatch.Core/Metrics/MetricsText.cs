@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace PcmkKpatch.Core.Metrics;
 
 /// <summary>
@@ -19,6 +17,10 @@ public static class MetricsText
         AddAgent(text, view);
         AddCurrentRun(text, view.Journal.Run);
         AddLastRun(text, view.Last.OrNull());
+        text.Gauge(
+            "cluster_info",
+            "The name of this node's cluster.",
+            view.ClusterName is { } name ? [new Sample(1, ("name", name))] : []);
         text.Gauge(
             "cluster_up",
             "Whether the cluster answers on this node. If not, the cluster's metrics are missing.",
@@ -189,7 +191,7 @@ internal static class ClusterMetrics
         text.Gauge("drained", "Whether a run has put this node in standby.", cluster.Drained);
         text.Gauge("holds", "The number of holds that prevent runs, as seen from this node.", cluster.Holds.Count);
         AddToken(text, cluster.Token, cluster.TokenOverdue);
-        UpdateMetrics.Add(text, cluster.Update, view.LocalNode);
+        UpdateMetrics.Add(text, cluster);
         AddDrift(text, view);
         AddNodes(text, view.Nodes);
     }
@@ -313,6 +315,9 @@ public sealed record MetricsView
     /// <summary>The node that is in its run cannot be asked.</summary>
     public bool IsActionUnknown { get; init; }
 
+    /// <summary>It is also known while the cluster is down. Null if it has none.</summary>
+    public string? ClusterName { get; init; }
+
     public required Fact<ClusterMetricsView> Cluster { get; init; }
 }
 
@@ -327,61 +332,7 @@ public sealed record ClusterMetricsView(
 {
     /// <summary>The requested update, or null.</summary>
     public UpdateRequest? Update { get; init; }
-}
 
-/// <summary>One value of a metric, with its labels.</summary>
-internal sealed record Sample(double Value, params IReadOnlyList<(string Name, string Value)> Labels)
-{
-    public static Sample Of(bool value, params IReadOnlyList<(string Name, string Value)> labels) =>
-        new(value ? 1 : 0, labels);
-
-    public static Sample Of(DateTimeOffset moment, params IReadOnlyList<(string Name, string Value)> labels) =>
-        new(moment.ToUnixTimeMilliseconds() / 1000.0, labels);
-}
-
-/// <summary>
-/// Writes metrics in Prometheus' text format, version 0.0.4. A metric without a known value is left out. Prometheus
-/// rejects everything if two samples have the same labels, so only the first of them is written.
-/// </summary>
-internal sealed class PrometheusText
-{
-    private const string Prefix = "pcmk_kpatch_";
-
-    // Prometheus stores labels for a long time, and text from the cluster may have any length.
-    private const int LongestLabel = 200;
-
-    private readonly StringBuilder _text = new();
-
-    public void Gauge(string name, string help, params IEnumerable<Sample> samples)
-    {
-        var written = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var sample in samples)
-        {
-            if (written.Count == 0)
-                _text.Append($"# HELP {Prefix}{name} {help}\n# TYPE {Prefix}{name} gauge\n");
-            var labels = string.Join(',', sample.Labels.Select(label => $"{label.Name}=\"{Escape(label.Value)}\""));
-            if (!written.Add(labels))
-                continue;
-            _text.Append(Prefix).Append(name);
-            if (labels.Length > 0)
-                _text.Append('{').Append(labels).Append('}');
-            _text.Append($" {sample.Value:R}\n");
-        }
-    }
-
-    /// <summary>Writes a value if it is known.</summary>
-    public void Gauge(string name, string help, double? value) =>
-        Gauge(name, help, value is { } known ? [new Sample(known)] : (Sample[])[]);
-
-    public void Gauge(string name, string help, bool? value) =>
-        Gauge(name, help, value is { } known ? [Sample.Of(known)] : (Sample[])[]);
-
-    public void Gauge(string name, string help, DateTimeOffset? moment) =>
-        Gauge(name, help, moment is { } known ? [Sample.Of(known)] : (Sample[])[]);
-
-    public override string ToString() => _text.ToString();
-
-    private static string Escape(string value) => PlainText.Clean(value, LongestLabel)
-        .Replace("\\", "\\\\", StringComparison.Ordinal)
-        .Replace("\"", "\\\"", StringComparison.Ordinal);
+    /// <summary>The newest <see cref="NodeHistory.LastUpdate"/> of all nodes, or null.</summary>
+    public DateTimeOffset? LastUpdate { get; init; }
 }

@@ -1,16 +1,27 @@
 namespace PcmkKpatch.Core.Metrics;
 
-/// <summary>How far a requested update of the packages is.</summary>
+/// <summary>How far a requested update of the packages is, and whether the cluster needs one.</summary>
 internal static class UpdateMetrics
 {
-    public static void Add(PrometheusText text, UpdateRequest? request, string node)
+    public static void Add(PrometheusText text, ClusterMetricsView cluster)
     {
-        var isPending = request is { IsRefused: false } && request.IsOpenOn(node);
+        var request = cluster.Update;
+        var isPending = request is { IsRefused: false } && request.IsOpenOn(cluster.View.LocalNode);
         text.Gauge("update_pending", "Whether this node is still to get a requested update.", isPending);
         text.Gauge("update_refused", "Whether a node has refused the requested update.", request?.IsRefused == true);
         text.Gauge(
             "update_requested_timestamp_seconds",
             "When the update was requested that has not ended, in seconds since 1970.",
             request is { IsUnreadable: false } ? [Sample.Of(request.Since)] : []);
+        text.Gauge(
+            "last_update_timestamp_seconds",
+            "When a node last ended an update that was not taken back, in seconds since 1970.",
+            cluster.LastUpdate);
+        text.Gauge(
+            "node_security_updates",
+            "The security advisories that a node has not installed, by their severity.",
+            from node in cluster.View.Nodes
+            from pending in SecurityUpdates.Of(node)?.List() ?? []
+            select new Sample(pending.Count, ("node", node.Name), ("severity", pending.Severity)));
     }
 }
