@@ -159,7 +159,7 @@ internal sealed class DnfKernels
                    .Where(advisory => RpmVersion.Order.Compare(advisory.Id.Version, package.Id.Version) <= 0)
                select new PatchPackage(kernel.Key, id.ToString(), module, DayOf(package.Built))
                {
-                   Cves = [.. fixes.SelectMany(FindCves).Distinct()],
+                   Cves = [.. fixes.SelectMany(fix => fix.ListCves()).Distinct()],
                    IsLocked = !package.IsAllowed,
                },
         ];
@@ -174,10 +174,10 @@ internal sealed class DnfKernels
            let release = _kind.FindRelease(known ?? new DnfPackage(advisory.Id, 0, "", [], [], false, false))
            where release is not null
            select new Advisory(
-               PlainText.Clean(advisory.Advisory, 40), release, DayOf(advisory.Updated), [.. FindCves(advisory)])
+               PlainText.Clean(advisory.Advisory, 40), release, DayOf(advisory.Updated), advisory.ListCves())
            {
                IsSecurity = advisory.IsSecurity,
-               Severity = EnumText.Parse<CveSeverity>(advisory.Severity.ToLowerInvariant()),
+               Severity = advisory.ParseSeverity(),
            },
     ];
 
@@ -190,9 +190,6 @@ internal sealed class DnfKernels
             return DayOf(own.Made > 0 ? Math.Min(own.Made, own.Checked) : own.Checked);
         return answering.Count == 0 ? null : DayOf(answering.Max(one => one.Checked));
     }
-
-    private static IEnumerable<string> FindCves(DnfAdvisory advisory) =>
-        advisory.References.Where(reference => CveText.FindAll(reference) is [var id] && id == reference).Distinct();
 
     private static DateOnly DayOf(long seconds) =>
         DateOnly.FromDateTime(DateTime.UnixEpoch.AddSeconds(Math.Clamp(seconds, 0, uint.MaxValue)));

@@ -43,9 +43,23 @@ internal sealed record ResolveQuestion() : DnfQuestion("resolve")
     /// <summary>The solver does not see these in the repositories. It still sees what is installed.</summary>
     public IReadOnlyList<InstalledPackage> Hide { get; init; } = [];
 
+    /// <summary>Nor does it see any version of the packages with these names.</summary>
+    public IReadOnlyList<string> Keep { get; init; } = [];
+
+    /// <summary>It sees nothing but these in the repositories. Null for no such limit.</summary>
+    public IReadOnlyList<InstalledPackage>? Only { get; init; }
+
+    /// <summary>These are removed, if they are installed.</summary>
+    public IReadOnlyList<InstalledPackage> Remove { get; init; } = [];
+
+    /// <summary>These, and no others, are removed if they are in the way.</summary>
+    public IReadOnlyList<InstalledPackage> MayRemove { get; init; } = [];
+
     /// <summary>As --nobest.</summary>
     public bool MaySkip { get; init; }
 }
+
+internal sealed record PackagesQuestion(string Ask, IReadOnlyList<InstalledPackage> Packages) : DnfQuestion(Ask);
 
 internal sealed record DownloadQuestion(IReadOnlyList<InstalledPackage> Packages, string Folder)
     : DnfQuestion("download");
@@ -75,7 +89,21 @@ internal sealed record DnfPackage(
 /// <summary>An advisory, once for each of its packages.</summary>
 internal sealed record DnfAdvisory(
     InstalledPackage Id, string Advisory, bool IsSecurity, string Severity, long Updated,
-    IReadOnlyList<string> References);
+    IReadOnlyList<string> References)
+{
+    public CveSeverity? ParseSeverity() => EnumText.Parse<CveSeverity>(Severity.ToLowerInvariant());
+
+    public IReadOnlyList<string> ListCves() =>
+        [.. References.Where(reference => CveText.FindAll(reference) is [var id] && id == reference).Distinct()];
+}
+
+/// <param name="HasAdvisories">Some advisory is about one of the packages, in any version.</param>
+/// <param name="Fixes">The security advisories about newer versions.</param>
+internal sealed record DnfFixes(bool HasAdvisories, IReadOnlyList<DnfAdvisory> Fixes);
+
+/// <param name="Offered">The packages that a repository has.</param>
+/// <param name="Hidden">Those of them that an exclusion or a version lock hides.</param>
+internal sealed record DnfOffers(IReadOnlyList<InstalledPackage> Offered, IReadOnlyList<InstalledPackage> Hidden);
 
 /// <param name="Name">Its id.</param>
 /// <param name="Answers">False if dnf goes on without it, because of skip_if_unavailable.</param>
@@ -125,7 +153,10 @@ internal sealed record DnfFiles(IReadOnlyList<DnfFile> Files);
 [JsonSerializable(typeof(DnfQuestion))]
 [JsonSerializable(typeof(ListQuestion))]
 [JsonSerializable(typeof(ResolveQuestion))]
+[JsonSerializable(typeof(PackagesQuestion))]
 [JsonSerializable(typeof(DownloadQuestion))]
+[JsonSerializable(typeof(DnfFixes))]
+[JsonSerializable(typeof(DnfOffers))]
 [JsonSerializable(typeof(DnfFailure))]
 [JsonSerializable(typeof(DnfList))]
 [JsonSerializable(typeof(DnfSources))]

@@ -71,6 +71,18 @@ internal sealed class DnfSession : IDisposable
 
     public DnfSources ListSources() => Ask(new DnfQuestion("list_sources"), DnfJson.Default.DnfSources);
 
+    public DnfOffers LookUp(IEnumerable<InstalledPackage> packages) =>
+        Ask(new PackagesQuestion("look_up", [.. packages]), DnfJson.Default.DnfOffers);
+
+    /// <summary>What newer versions of these packages fix. Null if no advisory is about any of them.</summary>
+    public IReadOnlyList<PackageFix>? ListFixes(IEnumerable<InstalledPackage> packages)
+    {
+        var found = Ask(new PackagesQuestion("list_fixes", [.. packages]), DnfJson.Default.DnfFixes);
+        return found.HasAdvisories
+            ? [.. found.Fixes.Select(fix => new PackageFix(fix.Id, fix.Advisory, fix.ParseSeverity(), fix.ListCves()))]
+            : null;
+    }
+
     public DnfTransaction Resolve(ResolveQuestion question)
     {
         var transaction = Ask(question, DnfJson.Default.DnfTransaction);

@@ -6,8 +6,6 @@ internal static class Rpm
     private const string Format = "package|%{name}|%{evr}|%{arch}\n";
     private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(5);
 
-    public static bool IsLivePatch(string name) => name.StartsWith("kpatch-patch", StringComparison.Ordinal);
-
     /// <exception cref="ToolFailedException">The database cannot be read, or is empty.</exception>
     public static IReadOnlyList<InstalledPackage> ReadInstalled() => Query(["--all"]) is { Count: > 0 } packages
         ? packages

@@ -160,15 +160,40 @@ class View:
                 "with_advisories": [name for name in names if advised.filter(reponame=name)],
                 "upgrades": [describe(package, repository=package.reponame) for package in self.sack.query().filter(upgrades_by_priority=True).latest()]}
 
+    def list_fixes(self, question: Json) -> Json:
+        """The security advisories about newer versions of these packages."""
+        versions = {(one["name"], one["architecture"]): one["version"] for one in question["packages"]}
+        # Each package finds the advisories of all its versions.
+        each = {(one.name, one.arch): one for one in self.query().filter(name=[name for name, _ in versions])}
+        found = self.query().filter(pkg=list(each.values())).get_advisory_pkgs(hawkey.LT | hawkey.EQ | hawkey.GT)
+        newer = (self.describe_advisory(one) for one in found if self.sack.evr_cmp(one.evr, versions.get((one.name, one.arch), one.evr)) > 0)
+        return {"has_advisories": bool(found), "fixes": [one for one in newer if one["is_security"]]}
+
+    def look_up(self, question: Json) -> Json:
+        """Which of these packages the repositories have, and which of them an exclusion or a version lock hides."""
+        allowed = self.find(self.sack.query(), question["packages"])
+        offered = {key: same[0] for key, same in self.find(self.query(), question["packages"]).items() if same}
+        return {"offered": [describe(package)["id"] for package in offered.values()],
+                "hidden": [describe(package)["id"] for key, package in offered.items() if not allowed[key]]}
+
+    def find_all(self, ids: List[Json]) -> Any:
+        return self.sack.query().filter(pkg=[package for same in self.find(self.sack.query(), ids).values() for package in same])
+
+    def find_installed(self, ids: List[Json]) -> Any:
+        keys = {(one["name"], one["version"], one["architecture"]) for one in ids}
+        return self.query().filter(pkg=[one for one in self.query().installed().filter(name=[key[0] for key in keys]) if key_of(one) in keys])
+
     def resolve(self, question: Json) -> Json:
         """What a transaction would change, or why it is impossible."""
-        hide = [package for same in self.find(self.sack.query(), question["hide"]).values() for package in same]
-        hidden = self.sack.query().filter(pkg=hide).apply()
+        available = self.sack.query().available()
+        hidden = self.find_all(question["hide"]).union(available.filter(name=question["keep"])).apply()
+        if question["only"] is not None:
+            hidden = available.difference(self.find_all(question["only"])).apply()
         self.base.reset(goal=True)
         self.sack.add_excludes(hidden)
         try:
             self.add_jobs(question)
-            self.base.resolve()
+            self.base.resolve(allow_erasing=bool(question["may_remove"]))
             return self.describe_transaction(question, hidden)
         except (dnf.exceptions.DepsolveError, dnf.exceptions.MarkingError) as error:
             return {"arriving": [], "leaving": [], "skipped": [], "problem": str(error)}
@@ -193,6 +218,10 @@ class View:
             base.goal.install(select=self.select(same))
         for same in filter(None, self.find(self.sack.query(), question["install_if_possible"]).values()):
             base.goal.install(select=self.select(same), optional=True)
+        for package in self.find_installed(question["remove"]):
+            base.goal.erase(package)
+        if question["may_remove"]:
+            base.goal.add_protected(self.query().installed().difference(self.find_installed(question["may_remove"])))
 
     def describe_transaction(self, question: Json, hidden: Any) -> Json:
         transaction = self.base.transaction

@@ -10,7 +10,9 @@ internal static class RebootReader
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(45);
 
     /// <summary>The metadata that dnf has. Null without dnf. Debian can have dnf, but not for its kernels.</summary>
-    public static DnfKernels? ReadCache(string release)
+    /// <param name="release">The running kernel.</param>
+    /// <param name="askMore">Gets dnf afterwards, because it takes seconds to start.</param>
+    public static DnfKernels? ReadCache(string release, Action<DnfSession>? askMore = null)
     {
         if (Tool.Find("dnf") is null || !PackageList.IsFromRpm(release))
             return null;
@@ -19,7 +21,10 @@ internal static class RebootReader
             using var dnf = new DnfSession(DnfView.Cached, s_deadline);
             var kernels = dnf.ListKernels(release);
             var isEmpty = kernels.Offers is { Kernels: [] } or { Patches: [] } && kernels.Unavailable.Count > 0;
-            return isEmpty ? throw new ToolFailedException("dnf", null, NoMetadata) : kernels;
+            if (isEmpty)
+                throw new ToolFailedException("dnf", null, NoMetadata);
+            askMore?.Invoke(dnf);
+            return kernels;
         }
         catch (ToolFailedException e) when (e.Reason.Contains("but no cache", StringComparison.Ordinal))
         {

@@ -3,7 +3,8 @@ namespace PcmkKpatch.Updates;
 /// <summary>What an update would do on this node, according to its repositories.</summary>
 /// <param name="Transaction">The packages.</param>
 /// <param name="Skipped">The updates that it leaves out.</param>
-internal sealed record UpdatePreview(DnfTransaction Transaction, IReadOnlyList<SkippedPackage> Skipped)
+/// <param name="Kernel">The release of the kernel that runs afterwards.</param>
+internal sealed record UpdatePreview(DnfTransaction Transaction, IReadOnlyList<SkippedPackage> Skipped, string Kernel)
 {
     public IReadOnlyList<PackageChange> Changes { get; } = Transaction.ListChanges();
 
@@ -64,17 +65,22 @@ internal sealed class DnfUpdate
     /// <param name="kernel">The kernel after the update.</param>
     /// <param name="isSecurityOnly">Only security updates.</param>
     /// <exception cref="UpdateRefusedException">It is impossible, or it cannot be known what is needed.</exception>
-    public UpdatePreview Preview(string kernel, bool isSecurityOnly)
+    public UpdatePreview Preview(string kernel, bool isSecurityOnly) => Upgrade(
+        Pin(kernel, FindPatch(kernel)) with { Upgrade = isSecurityOnly ? UpgradeScope.Security : UpgradeScope.All },
+        kernel,
+        FindSkippedKernel(kernel, isSecurityOnly));
+
+    /// <summary>The security updates of the packages that this file does not name. The kernel stays.</summary>
+    public UpdatePreview PreviewUnlisted(Approval approved) => Upgrade(
+        Pin(_running, patch: null) with { Upgrade = UpgradeScope.Security, Keep = approved.ListNames() }, _running, []);
+
+    private UpdatePreview Upgrade(ResolveQuestion question, string kernel, IEnumerable<SkippedPackage> leftOut)
     {
-        var question = Pin(kernel, FindPatch(kernel)) with
-        {
-            Upgrade = isSecurityOnly ? UpgradeScope.Security : UpgradeScope.All,
-        };
         var found = _dnf.Resolve(question);
         if (found.Problem is not null)
         {
             // A package may need a kernel that we leave out. Any other conflict also stops "dnf upgrade".
-            var patches = question.Hide.Where(package => Rpm.IsLivePatch(package.Name));
+            var patches = question.Hide.Where(package => InstalledPackage.IsLivePatch(package.Name));
             RequirePossible(_dnf.Resolve(new ResolveQuestion { Upgrade = question.Upgrade, Hide = [.. patches] }));
             found = _dnf.Resolve(question with { MaySkip = true });
         }
@@ -82,25 +88,33 @@ internal sealed class DnfUpdate
         RequirePossible(found);
         var ofDnf = found.Skipped.ExceptBy(question.Hide, skip => skip.Id).Select(skip => new SkippedPackage(
             skip.Id.Name, skip.Id.Version, DnfSession.InOneLine(skip.Reason ?? $"{DnfKernels.Held} it")));
-        List<SkippedPackage> skipped =
-            [.. ofDnf, .. FindSkippedKernel(kernel, isSecurityOnly), .. FindDoubts(found, question)];
-        return new(found, [.. skipped.Distinct().OrderBy(skip => skip.Name, StringComparer.Ordinal)]);
+        List<SkippedPackage> skipped = [.. ofDnf, .. leftOut, .. FindDoubts(found, question)];
+        return new(found, [.. skipped.Distinct().OrderBy(skip => skip.Name, StringComparer.Ordinal)], kernel);
     }
 
-    /// <summary>Exactly the versions of that file, also of what they need.</summary>
+    /// <summary>Exactly the versions of that file, also of what they need. Your exclusions hold.</summary>
     /// <exception cref="FormatException">One cannot be had, or needs a package that is not in the file.</exception>
     public UpdatePreview Preview(string kernel, Approval approved)
     {
         if (kernel != _running && (kernel != approved.Kernel || KernelRelease.IsNewer(_running, than: kernel)))
             throw new FormatException($"this node runs {_running}, but another one is to run {kernel}");
         var installed = Rpm.ReadInstalled();
-        var wanted = approved.FindBehind(installed).ToList();
+        var (wanted, skipped) = ListAllowed(_dnf, approved.FindBehind(installed));
+        if (_kernels.Offers.Obstacles.GetValueOrDefault(kernel)?.Contains(DnfKernels.Held) == true)
+        {
+            var version = _kernels.FindVersion(kernel)!;
+            skipped.AddRange(wanted.Where(part => part.Version == version)
+                .Select(part => new SkippedPackage(part.Name, version, $"{DnfKernels.Held} its kernel")));
+            wanted.RemoveAll(part => part.Version == version);
+            kernel = _running;
+        }
+
         // The file knows which version of a driver was tested.
         var names = wanted.ConvertAll(package => package.Name);
         wanted.AddRange(Pin(kernel, patch: null).Install.ExceptBy(names, package => package.Name));
         // Without anything else, the patch needs no update, and no reboot.
         if (wanted.Count == 0 && kernel == _running)
-            return new(new DnfTransaction([], [], []), []);
+            return new(new DnfTransaction([], [], []), skipped, kernel);
         var patch = approved.Patch?.Package is { } text ? PackageId.Parse(text).Package : null;
         bool HasPatch(InstalledPackage own) =>
             own.Name == patch.Name && RpmVersion.Order.Compare(own.Version, patch.Version) >= 0;
@@ -111,12 +125,22 @@ internal sealed class DnfUpdate
             var found = RequirePossible(_dnf.Resolve(new ResolveQuestion { Install = wanted }));
             var others = found.Arriving.Select(one => one.Id).Except(approved.Packages).Except(wanted).ToList();
             if (others.Count == 0)
-                return new(found, []);
+                return new(found, skipped, kernel);
             // dnf takes the newest version of what is needed.
             wanted.AddRange([.. others.Select(one => approved.Packages.Except(wanted).FirstOrDefault(tested =>
                     (tested.Name, tested.Architecture) == (one.Name, one.Architecture))
                 ?? throw new FormatException($"dnf would install {PackageId.Of(one)}, which is not approved"))]);
         }
+    }
+
+    /// <summary>These packages, and apart from them those that an exclusion or a version lock hides.</summary>
+    public static (List<InstalledPackage> Allowed, List<SkippedPackage> Skipped) ListAllowed(
+        DnfSession dnf, IReadOnlyList<InstalledPackage> packages)
+    {
+        var hidden = dnf.LookUp(packages).Hidden;
+        return (
+            [.. packages.Except(hidden)],
+            [.. hidden.Select(one => new SkippedPackage(one.Name, one.Version, $"{DnfKernels.Held} it"))]);
     }
 
     /// <summary>Why this node must not change to that kernel with the patch of that update. Null if it may.</summary>

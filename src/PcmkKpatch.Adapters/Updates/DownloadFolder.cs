@@ -42,13 +42,17 @@ internal static class DownloadFolder
 
     /// <summary>rpm's own test of the transaction, which includes the room on each file system.</summary>
     /// <exception cref="ToolFailedException">It is impossible.</exception>
-    public static IReadOnlyList<PackageChange> Test(IReadOnlyList<InstalledPackage> packages)
+    public static IReadOnlyList<PackageChange> Test(PreparedUpdate prepared)
     {
-        if (packages.Count == 0)
+        if (prepared.Changes.Count == 0)
             return [];
         using var dnf = new DnfSession(DnfView.Files, DnfUpdate.Deadline);
-        var found = dnf.Resolve(new ResolveQuestion { Files = [.. packages.Select(PathOf)] });
-        if (found.FindObstacle() is { } problem)
+        var found = dnf.Resolve(new ResolveQuestion
+        {
+            Files = [.. prepared.ListArriving().Select(PathOf)],
+            Remove = prepared.IsUndo ? prepared.ListRemoved() : [],
+        });
+        if ((prepared.IsUndo ? found.Problem : found.FindObstacle()) is { } problem)
             throw new ToolFailedException("the test of the transaction", null, problem);
         dnf.Test();
         var changes = found.ListChanges();

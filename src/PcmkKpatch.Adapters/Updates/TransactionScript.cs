@@ -13,12 +13,16 @@ internal static class TransactionScript
     /// <summary>The scriptlets of a live patch would have it loaded at the next boot, without a probation.</summary>
     public static IEnumerable<string> ToInstall(PreparedUpdate prepared)
     {
-        var isPatch = prepared.ListArriving().ToLookup(package => Rpm.IsLivePatch(package.Name), DownloadFolder.PathOf);
-        string[] install = ["dnf", .. Dnf.FromFiles, "--setopt=exit_on_lock=False"];
+        var isPatch = prepared.ListArriving()
+            .ToLookup(package => InstalledPackage.IsLivePatch(package.Name), DownloadFolder.PathOf);
+        // What an update has brought may be in the way of the former versions. The test has shown that nothing else is.
+        string[] erasing = prepared.IsUndo ? ["--allowerasing"] : [];
+        string[] install = ["dnf", .. Dnf.FromFiles, "--setopt=exit_on_lock=False", .. erasing];
         return
         [
             .. ForAll(install, isPatch[false]),
             .. ForAll([.. install, Dnf.WithoutScriptlets], isPatch[true]),
+            .. prepared.IsUndo ? ToRemove(prepared) : [],
             .. ToMark(prepared),
         ];
     }
@@ -30,19 +34,19 @@ internal static class TransactionScript
     /// </summary>
     public static IEnumerable<string> ToRepair(PreparedUpdate prepared)
     {
-        string[] again = ["--replacepkgs", "--replacefiles", "--nodeps"];
+        string[] older = prepared.IsUndo ? ["--oldpackage"] : [];
+        string[] again = ["--replacepkgs", "--replacefiles", "--nodeps", .. older];
         var installed = Rpm.ReadInstalled().ToLookup(package => (package.Name, package.Architecture));
         // A kernel replaces none of its other versions.
-        bool IsBeside(PackageChange change) => change.From is null && !Rpm.IsLivePatch(change.Name)
+        bool IsBeside(PackageChange change) => change.From is null && !InstalledPackage.IsLivePatch(change.Name)
             && installed[(change.Name, change.Architecture)].Any(other => other.Version != change.To);
         var files = prepared.Changes.Where(change => change.New is not null).ToLookup(
-            change => (IsPatch: Rpm.IsLivePatch(change.Name), IsBeside: IsBeside(change)),
+            change => (IsPatch: InstalledPackage.IsLivePatch(change.Name), IsBeside: IsBeside(change)),
             change => DownloadFolder.PathOf(change.New!));
-        var leaving = prepared.Changes.Where(change => change.To is null).Select(change => Quote(Spell(change.Old!)));
         return
         [
             .. ForAll(["rpm", "--upgrade", .. again], files[(IsPatch: false, IsBeside: false)]),
-            .. leaving.Select(old => $"{{ ! rpm --query --quiet {old} || rpm --erase --nodeps {old}; }}"),
+            .. ToRemove(prepared),
             .. ForAll(["rpm", "--install", .. again], files[(IsPatch: false, IsBeside: true)]),
             .. ForAll(["rpm", "--upgrade", "--noscripts", .. again], files[(IsPatch: true, IsBeside: false)]),
             .. ToMark(prepared),
@@ -116,6 +120,13 @@ internal static class TransactionScript
             ? [$"exit code {exitCode}: {PlainText.Clean(Addresses.KeepHosts(last.Trim()), 200)}"]
             : [];
     }
+
+    // The scriptlets of a live patch that an undo takes back would unload it.
+    private static IEnumerable<string> ToRemove(PreparedUpdate prepared) =>
+        from package in prepared.ListRemoved()
+        let name = Quote(Spell(package))
+        let scripts = prepared.IsUndo && InstalledPackage.IsLivePatch(package.Name) ? " --noscripts" : ""
+        select $"{{ ! rpm --query --quiet {name} || rpm --erase --nodeps{scripts} {name}; }}";
 
     // dnf takes each file for a package that you have asked for, and would never remove it by itself.
     private static IEnumerable<string> ToMark(PreparedUpdate prepared) =>

@@ -3,24 +3,68 @@ namespace PcmkKpatch.Updates;
 /// <summary>Gets this node ready for a request: downloads its packages, and tests their transaction.</summary>
 /// <param name="node">This node, for messages.</param>
 /// <param name="approved">The file that the request names, if it names one and this node has it.</param>
-internal sealed class UpdateDownload(string node, Approval? approved = null)
+/// <param name="past">The update that the request takes back, if it is an undo.</param>
+internal sealed class UpdateDownload(string node, Approval? approved = null, PastUpdate? past = null)
 {
+    private Approval Approved => approved ?? throw new FormatException("its approved file differs");
+
     /// <summary>Does not throw: what goes wrong is the problem of the result.</summary>
     /// <param name="request">The request.</param>
     /// <param name="running">The running kernel.</param>
     /// <param name="withPatch">Also the package with the live patch.</param>
     public PreparedUpdate Prepare(UpdateRequest request, KernelView running, bool withPatch) =>
-        Fact.Try(() => Download(request, running, withPatch)).IsKnown(out var prepared, out var problem)
+        Fact.Try(() => request.IsUndo ? PrepareUndo(request, running) : PrepareUpdate(request, running, withPatch))
+            .IsKnown(out var prepared, out var problem)
             ? prepared
             : new PreparedUpdate(request.Id) { Problem = problem };
 
-    private PreparedUpdate Download(UpdateRequest request, KernelView running, bool withPatch)
+    private PreparedUpdate PrepareUpdate(UpdateRequest request, KernelView running, bool withPatch)
     {
-        var (update, preview) = PlanAndDownload(request, running, withPatch);
+        DnfUpdate? update = null;
+        var prepared = Download(request, running, dnf =>
+        {
+            update = new DnfUpdate(dnf, node, running, withPatch);
+            return request switch
+            {
+                { Kind: UpdateKind.Approved } => update.Preview(request.Kernel, Approved),
+                { Digest.Length: > 0 } => update.PreviewUnlisted(Approved),
+                _ => update.Preview(request.Kernel, isSecurityOnly: request.Kind == UpdateKind.Security),
+            };
+        });
+        // Another node has chosen the kernel, and this one may have another kernel or live patch.
+        return update!.FindWhyNot(prepared.Kernel, prepared) is { } why
+            ? throw new UpdateRefusedException(Catalogue.UpdateKernel.With(node, prepared.Kernel, why))
+            : prepared;
+    }
+
+    private PreparedUpdate PrepareUndo(UpdateRequest request, KernelView running)
+    {
+        var kernel = request.Kernel.Length > 0 ? request.Kernel : running.Release;
+        if (kernel != running.Release && !KernelRelease.IsSameMinor(kernel, running.Release))
+            throw new UpdateRefusedException(Catalogue.UndoMinor.With($"kernel {running.Release} -> {kernel}"));
+        if (kernel != running.Release && new BootLoader().CheckFiles(kernel) is { } problem)
+            throw new UpdateRefusedException(Catalogue.RebootKernelIncomplete.With(node, kernel, problem));
+        var prepared = Download(request, running, dnf =>
+        {
+            var undo = new DnfUndo(dnf, node, isWhole: request.Packages.Count == 0);
+            return undo.Preview(undo.KeepAllowed(past!.Choose(node, request.Packages, Rpm.ReadInstalled())), kernel);
+        });
+        return prepared.Changes.Any(change => InstalledPackage.IsLivePatch(change.Name))
+            ? prepared with { LeavingPatch = past!.Records[node].Patch!.BuildId }
+            : prepared;
+    }
+
+    private static PreparedUpdate Download(
+        UpdateRequest request, KernelView running, Func<DnfSession, UpdatePreview> plan)
+    {
+        var preview = PlanAndDownload(plan);
         List<InstalledPackage> wanted = [.. preview.Transaction.Arriving.Select(package => package.Id)];
         var prepared = new PreparedUpdate(request.Id)
         {
-            Changes = DownloadFolder.Test(wanted),
+            IsUndo = request.IsUndo,
+            Running = running.Release,
+            Kernel = preview.Kernel,
+            Changes = preview.Changes,
             Skipped = preview.Skipped,
             Dependencies =
             [
@@ -29,27 +73,21 @@ internal sealed class UpdateDownload(string node, Approval? approved = null)
                     .Intersect(preview.Changes.Where(change => change.From is null).Select(change => change.New!)),
             ],
             InForce = running.InForce,
-            Patch = wanted.Where(package => Rpm.IsLivePatch(package.Name)).Select(ReadPatch).FirstOrDefault(),
+            Patch = wanted.Where(one => InstalledPackage.IsLivePatch(one.Name)).Select(ReadPatch).FirstOrDefault(),
         };
+        prepared = prepared with { Changes = DownloadFolder.Test(prepared) };
         // dnf may skip a package and succeed. And the list is what the node is verified with.
-        if (wanted.Except(prepared.ListArriving()).FirstOrDefault() is { } lost)
-            throw new FormatException($"dnf would not install {lost.Name} {lost.Version}");
-        // Another node has chosen the kernel, and this one may have another kernel or live patch.
-        return update.FindWhyNot(request.Kernel, prepared) is { } why
-            ? throw new UpdateRefusedException(Catalogue.UpdateKernel.With(node, request.Kernel, why))
+        return wanted.Except(prepared.ListArriving()).FirstOrDefault() is { } lost
+            ? throw new FormatException($"dnf would not install {lost.Name} {lost.Version}")
             : prepared;
     }
 
-    private (DnfUpdate, UpdatePreview) PlanAndDownload(UpdateRequest request, KernelView running, bool withPatch)
+    private static UpdatePreview PlanAndDownload(Func<DnfSession, UpdatePreview> plan)
     {
-        var isApproved = request.Kind == UpdateKind.Approved;
-        using var dnf = new DnfSession(isApproved ? DnfView.WithoutExclusions : DnfView.Current, DnfUpdate.Deadline);
-        var update = new DnfUpdate(dnf, node, running, withPatch);
-        var preview = isApproved
-            ? update.Preview(request.Kernel, approved ?? throw new FormatException("its approved file differs"))
-            : update.Preview(request.Kernel, isSecurityOnly: request.Kind == UpdateKind.Security);
+        using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
+        var preview = plan(dnf);
         DownloadFolder.Download(dnf, [.. preview.Transaction.Arriving.Select(package => package.Id)], preview.Bytes);
-        return (update, preview);
+        return preview;
     }
 
     // Null if the package is still empty.

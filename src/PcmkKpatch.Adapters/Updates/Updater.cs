@@ -23,6 +23,10 @@ internal sealed class Updater : IUpdater
 
     public PreparedUpdate? ReadPrepared(string id) => _folder.Read(id);
 
+    public void WritePrepared(PreparedUpdate prepared) => _folder.Write(prepared);
+
+    public void KeepCopy(string node, PreparedUpdate prepared) => _folder.Write(prepared, node);
+
     public void DeleteDownloads()
     {
         if (IsPreparing())
@@ -36,7 +40,7 @@ internal sealed class Updater : IUpdater
     public Fact<IReadOnlyList<PackageChange>> Test(PreparedUpdate prepared) => Fact.Try(() =>
     {
         DownloadFolder.Complete(prepared);
-        return DownloadFolder.Test(prepared.ListArriving());
+        return DownloadFolder.Test(prepared);
     });
 
     public Fact<string?> RateKernel(string release, PreparedUpdate prepared, KernelView running, string node) =>

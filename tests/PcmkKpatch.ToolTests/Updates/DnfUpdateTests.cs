@@ -1,4 +1,5 @@
 using PcmkKpatch.ToolTests.Support;
+using PcmkKpatch.Updates;
 using static PcmkKpatch.ToolTests.Updates.UpdateNode;
 
 namespace PcmkKpatch.ToolTests.Updates;
@@ -155,4 +156,41 @@ internal sealed class DnfUpdateTests
             Assert.That(Complete(Prepare(approved: approved with { Packages = packages })),
                 Is.EqualTo(["app 1-1 -> 2-1", "more 1-1 (new)"]));
         });
+
+    [TestCase("lib kernel*")]
+    [TestCase("lib kernel-core")]
+    public void your_exclusions_hold_against_an_approved_file(string excluded) =>
+        Run([.. New, .. Rpms.Kernels(Next)], _ =>
+        {
+            File.AppendAllText("/etc/dnf/dnf.conf", $"excludepkgs={excluded}\n");
+            var packages = ((string[])["kernel", "kernel-core", "kernel-modules-core"])
+                .Select(name => new InstalledPackage(name, $"5.14.0-{Next}", "x86_64"));
+            var approved = new Approval
+            {
+                Since = default,
+                Kernel = ReleaseOf(Next),
+                Packages = [new("app", "2-1", "x86_64"), new("lib", "2-1", "x86_64"), .. packages],
+            };
+
+            var prepared = Prepare(Next, approved: approved);
+
+            Assert.That(Complete(prepared), Is.EqualTo(["app 1-1 -> 2-1"]));
+            Assert.That(prepared.Kernel, Is.EqualTo(ReleaseOf(Running)));
+            Assert.That(prepared.Skipped.Select(package => package.Name),
+                Is.EquivalentTo(["lib", "kernel", "kernel-core", "kernel-modules-core"]));
+        });
+
+    [Test]
+    public void beside_an_approved_file_only_other_packages_get_their_security_fixes() => Run(New, node =>
+    {
+        node.Advise((New[0], "Important", "CVE-2026-1001"), (New[1], "Critical", "CVE-2026-1002"));
+        var approved = new Approval { Since = default, Kernel = Rpms.Kernel, Packages = [new("app", "1-1", "x86_64")] };
+
+        Assert.That(Complete(PrepareUnlisted(approved)), Is.EqualTo(["lib 1-1 -> 2-1"]));
+
+        using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
+        var fix = dnf.ListFixes(Rpm.ReadInstalled())!.Single();
+        Assert.That((fix.Package.Name, fix.Severity, fix.Cves.Single()),
+            Is.EqualTo(("app", CveSeverity.Important, "CVE-2026-1001")));
+    });
 }

@@ -13,6 +13,9 @@ internal static class UpdateNode
 
     public static string[] New => [Rpms.Program("app", 2), Rpms.Program("lib", 2)];
 
+    private static UpdateRequest Request =>
+        new() { Id = "id", Kernel = "", Nodes = ["n1"], By = "root", Since = default };
+
     public static string ReleaseOf(string build) => $"5.14.0-{build}.x86_64";
 
     /// <param name="offered">The repository has these, and what is installed.</param>
@@ -41,20 +44,19 @@ internal static class UpdateNode
     public static string FindRefusal(bool isSecurityOnly = false) =>
         Assert.Throws<UpdateRefusedException>(() => Offer(isSecurityOnly))!.Message;
 
-    public static PreparedUpdate Prepare(string kernel = Running, string? patch = null, Approval? approved = null)
-    {
-        var request = new UpdateRequest
-        {
-            Id = "id",
-            Kind = approved is null ? UpdateKind.All : UpdateKind.Approved,
-            Kernel = ReleaseOf(kernel),
-            Nodes = ["n1"],
-            By = "root",
-            Since = default,
-        };
-        s_folder.Write(new UpdateDownload("n1", approved).Prepare(request, Kernel(patch), withPatch: true));
-        return s_folder.Read("id")!;
-    }
+    public static PreparedUpdate Prepare(string kernel = Running, string? patch = null, Approval? approved = null) =>
+        Prepare(
+            Request with { Kind = approved is null ? UpdateKind.All : UpdateKind.Approved, Kernel = ReleaseOf(kernel) },
+            new UpdateDownload("n1", approved),
+            patch);
+
+    public static PreparedUpdate PrepareUnlisted(Approval approved) => Prepare(
+        Request with { Kind = UpdateKind.Security, Digest = approved.Digest }, new UpdateDownload("n1", approved));
+
+    /// <summary>The undo of the update that was prepared last.</summary>
+    public static PreparedUpdate PrepareUndo(params string[] packages) => Prepare(
+        Request with { Id = "undo", Kind = UpdateKind.Undo, Packages = packages },
+        new UpdateDownload("n1", past: new(s_folder.ReadAll("id", "n1"), takesPatchBack: true)));
 
     /// <summary>What the run finds before its drain.</summary>
     public static Issue? Check(PreparedUpdate prepared, string kernel = Running, string? patch = null)
@@ -67,8 +69,8 @@ internal static class UpdateNode
     {
         Assert.That(prepared.Problem, Is.Null);
         var commands = isRepair ? TransactionScript.ToRepair(prepared) : TransactionScript.ToInstall(prepared);
-        Shell.Script(TransactionScript.Text(s_folder, $"run-{isRepair}", commands), []);
-        return TransactionScript.ReadResult(s_folder, $"run-{isRepair}");
+        Shell.Script(TransactionScript.Text(s_folder, $"{prepared.Id}-{isRepair}", commands), []);
+        return TransactionScript.ReadResult(s_folder, $"{prepared.Id}-{isRepair}");
     }
 
     public static UpdateResult Verify(PreparedUpdate prepared) => UpdateResult.Of(prepared, Rpm.ReadInstalled());
@@ -95,6 +97,12 @@ internal static class UpdateNode
         var file = Path.Combine(Directory.CreateDirectory("/etc/lab-scriptlets").FullName, name);
         File.WriteAllText(file, "");
         return file;
+    }
+
+    private static PreparedUpdate Prepare(UpdateRequest request, UpdateDownload download, string? patch = null)
+    {
+        s_folder.Write(download.Prepare(request, Kernel(patch), withPatch: true));
+        return s_folder.Read(request.Id)!;
     }
 
     private static KernelView Kernel(string? patch) => Views.Kernel with
