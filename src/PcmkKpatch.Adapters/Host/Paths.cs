@@ -60,6 +60,9 @@ internal static class Paths
     /// <summary>You asked to install the packages of a failed update once more.</summary>
     public const string Repair = State + "/repair";
 
+    /// <summary>The request for which "update --wait" has waited on this node, until it has told its result.</summary>
+    public const string Awaited = State + "/awaited";
+
     /// <summary>The commands that pcmk-kpatch-update.service runs.</summary>
     public const string Transaction = State + "/transaction.sh";
 

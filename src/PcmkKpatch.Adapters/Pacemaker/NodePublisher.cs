@@ -37,9 +37,10 @@ internal sealed class NodePublisher(IHost host) : IPublisher
     public void Publish(NodeState state, Func<bool> onlyIf) =>
         NodeAttributes.Publish(new Dictionary<string, string> { [AttributeNames.State] = state.ToAttribute() }, onlyIf);
 
-    /// <summary>Publishes whether the reboot can wait, if the cluster is idle.</summary>
-    public static void PublishReboot(string text) => NodeAttributes.Publish(
-        new Dictionary<string, string> { [AttributeNames.Reboot] = text }, onlyIf: PacemakerCluster.IsIdle);
+    /// <summary>Publishes whether the reboot can wait, and the security updates, if the cluster is idle.</summary>
+    public static void PublishNeeds(string reboot, string? security) => NodeAttributes.Publish(
+        new Dictionary<string, string> { [AttributeNames.Reboot] = reboot, [AttributeNames.Security] = security ?? "" },
+        onlyIf: PacemakerCluster.IsIdle);
 
     public bool PublishAll(KernelView kernel, string? rehearsed, NodeState state, Func<bool> onlyIf)
     {
@@ -69,6 +70,7 @@ internal sealed class NodePublisher(IHost host) : IPublisher
             [AttributeNames.Version] = ages?[FirstSeen.Version]?.Value ?? "",
             [AttributeNames.Packages] = ages?[FirstSeen.Packages]?.Value ?? "",
             [AttributeNames.Reboot] = facts?.Reboot ?? "",
+            [AttributeNames.Security] = facts?.Security ?? "",
             [AttributeNames.Since] = ages?.Text ?? "",
             [AttributeNames.Product] = ThisProgram.Version,
         };

@@ -46,9 +46,17 @@ internal sealed class WrittenFormatTests
     private static readonly Run s_update = s_run with
     {
         Changes =
-            [new InstallPackages("u1", 12, HasPacemaker: true) { IsInstalled = true }, new BootKernel("6.0", "6.1")],
+        [
+            new InstallPackages("u1", 12, HasPacemaker: true)
+            {
+                IsInstalled = true, IsUndo = true, By = "bert", Requested = s_now.AddDays(-1),
+            },
+            new BootKernel("6.0", "6.1") { PatchesBefore = "kpatch_0" },
+        ],
         Trial = s_run.Trial! with { Subject = s_subject with { Update = "u1" } },
     };
+
+    private static readonly RunHook s_hook = new("u0", "6.0", "6.0") { IsInstalled = true };
 
     private static readonly RehearsalOutcome s_rehearsed =
         RehearsalOutcome.Of(s_run with { Rehearsal = new() { Id = "r1", Warnings = [Odd, "second"] } })!;
@@ -85,10 +93,16 @@ internal sealed class WrittenFormatTests
         ["cluster/token-3"] = WriteTokens,
         ["cluster/hold-1"] = () => [Hold.Of("n1", s_now, Odd, "anna").Text, Hold.Of(null, null, "", null).Text],
         ["cluster/rehearsal-1"] = () => [RehearsalRequest.Of("r1", ["n1", "n2"], Odd, s_now).Text],
-        ["cluster/history-3"] = () => [NodeHistory.Text("n1", [s_update, s_run, Runs.Full])],
+        ["cluster/history-4"] = () =>
+        [
+            NodeHistory.Text("n1", [s_update, s_run, Runs.Full]),
+            NodeHistory.Text("n1", [s_run with { Verdict = Verdict.Maintained, Changes = [s_hook] }]),
+        ],
+        ["cluster/kpatch-security-1"] = () =>
+            [new SecurityUpdates(1, 2, 3, 4, 5) { Unlisted = ["a+", "b"] }.ToAttribute()],
         [$"files/packages-{PreparedUpdate.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PreparedUpdate),
         ["files/approved-1"] = WriteApproval,
-        ["cluster/update-1"] = WriteUpdates,
+        ["cluster/update-2"] = WriteUpdates,
         ["cluster/kpatch-update-1"] = () =>
         [
             UpdateList.Text(new("u1")
@@ -99,7 +113,7 @@ internal sealed class WrittenFormatTests
         [$"files/summaries-{NodeSummaries.KnownFormat}"] = WriteSummaries,
         ["cluster/quarantine-1"] = () =>
             [new Quarantine("n1", Boot, "kpatch_1", "abcdef", s_now).Text, Quarantine.Cleared],
-        ["names-3"] = WriteNames,
+        ["names-4"] = WriteNames,
         ["cluster/kpatch-state-2"] = WriteStates,
         ["cluster/kpatch-since-1"] = () => [s_seen.Text],
         ["cluster/kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
@@ -204,7 +218,9 @@ internal sealed class WrittenFormatTests
         var request = new UpdateRequest { Id = "u1", Kernel = "6.2", Nodes = ["n1", "n2"], By = Odd, Since = s_now };
         var half = (request with { Kind = UpdateKind.Security }).WithReady("n1").WithReady("n2").WithDone("n1")!;
         var approved = request with { Kind = UpdateKind.Approved, Digest = "0123456789abcdef" };
-        return [.. Words<UpdateKind>(), request.Text, half.Text, half.WithRefusal("n2", Odd).Text, approved.Text];
+        var undo = request with { Kind = UpdateKind.Undo, Undoes = "u0", Packages = ["a+"], Failure = new("n1", "r1") };
+        UpdateRequest[] all = [request, half, half.WithRefusal("n2", Odd), approved, undo with { At = s_now }];
+        return [.. Words<UpdateKind>(), .. all.Select(one => one.Text)];
     }
 
     // Nodes compare the digest, and it names the folder of the copy, which has a file for each mark.

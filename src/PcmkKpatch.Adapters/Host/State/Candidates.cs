@@ -34,8 +34,12 @@ internal sealed class Candidates(string root = Paths.Candidates) : ICandidates
             && Write(patch.BuildId, Path.GetFileName(patch.Path), content);
     });
 
-    public void Keep(Approval approval) =>
+    public void Keep(Approval approval)
+    {
         Guard(() => Write(approval.Digest, ApprovedFile, Encoding.UTF8.GetBytes(approval.Text)));
+        // The next self-check finds out what this file would install.
+        Files.Delete(Paths.SelfChecked);
+    }
 
     public void Mark(string id, CandidateMark mark) => Files.WriteDurably(Path.Combine(FolderOf(id), mark.Word()), []);
 

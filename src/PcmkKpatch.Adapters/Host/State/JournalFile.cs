@@ -101,6 +101,12 @@ internal sealed class JournalFile(string folder) : IJournal
             _ = TryKeepLast(run!);
     }
 
+    public void Keep(Run ended)
+    {
+        _ = TryKeepLast(ended);
+        _history.Keep(ended);
+    }
+
     // The last runs decide about the next try and about rehearsals. If a record cannot be read, the current run
     // continues as if there was none, because it must end. But no new run begins, see FindUnreadable().
 

@@ -18,6 +18,14 @@ internal sealed record NodeFacts(string? Packages, string? NextKernel, string? W
     private const string WhyNoPatchesKey = "no-patches";
     private const string RebootKey = "reboot";
     private const string DifferenceKey = "packages-differ";
+    private const string SecurityKey = "security";
+    private const string ApprovedKey = "approved";
+
+    /// <summary>The text of the <see cref="SecurityUpdates"/>. Null if they are unknown.</summary>
+    public string? Security { get; init; }
+
+    /// <summary>The digest of the approved file, and what this node lacks of it. Null if it lacks nothing.</summary>
+    public string? Approved { get; init; }
 
     /// <summary>The nodes have different packages. Null if that is unknown.</summary>
     public bool? HaveDifferentPackages { get; init; }
@@ -32,6 +40,8 @@ internal sealed record NodeFacts(string? Packages, string? NextKernel, string? W
             : new NodeFacts(Find(PackagesKey), Find(NextKernelKey), Find(WhyNoPatchesKey), Find(RebootKey))
             {
                 HaveDifferentPackages = Find(DifferenceKey) is { } differ ? differ == bool.TrueString : null,
+                Security = Find(SecurityKey),
+                Approved = Find(ApprovedKey),
             };
     }
 
@@ -42,6 +52,8 @@ internal sealed record NodeFacts(string? Packages, string? NextKernel, string? W
         [WhyNoPatchesKey] = WhyNoPatches ?? "",
         [RebootKey] = Reboot ?? "",
         [DifferenceKey] = HaveDifferentPackages?.ToString() ?? "",
+        [SecurityKey] = Security ?? "",
+        [ApprovedKey] = Approved ?? "",
     });
 }
 

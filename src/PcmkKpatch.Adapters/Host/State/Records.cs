@@ -72,6 +72,21 @@ internal sealed partial class Records : JsonSerializerContext
         }
     }
 
+    /// <summary>Reads what a node has prepared for an update, in any older format too.</summary>
+    /// <exception cref="JsonException">It is damaged, or a newer version wrote it.</exception>
+    public static PreparedUpdate ReadPrepared(ReadOnlySpan<byte> json)
+    {
+        var record = JsonSerializer.Deserialize(json, Default.PreparedUpdate);
+        if (record is { Format: 1 })
+            record = record with { Format = 2, Skipped = [], Dependencies = [], InForce = "" };
+        if (record is { Format: 2 })
+            record = record with { Format = 3, Running = "", Kernel = "" };
+        return record is { Format: Core.Runs.PreparedUpdate.KnownFormat, Running: not null, Kernel: not null }
+            and { Changes: not null, Skipped: not null, Dependencies: not null }
+            ? record
+            : throw new JsonException("a newer pcmk-kpatch wrote it: upgrade this node");
+    }
+
     private static Run Read(JsonNode? node)
     {
         if (node is not JsonObject run || run["format"] is not JsonValue member || !member.TryGetValue(out int format))

@@ -25,7 +25,7 @@ internal static class CibHistory
     /// <summary>Publishes this node's last runs, if that was not done when the last one released its token.</summary>
     public static void Publish(string node)
     {
-        var runs = HistoryFolder.OfThisNode.Runs().Take(NodeHistory.MostRuns).ToList();
+        var runs = HistoryFolder.OfThisNode.Runs().ToList();
         if (runs.Count == 0)
             return;
         var text = NodeHistory.Text(node, runs);
