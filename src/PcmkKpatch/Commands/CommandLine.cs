@@ -94,7 +94,11 @@ internal static class CommandLine
         }
 
         var command = parsed.CommandResult.Command;
-        Terminal.Warn(parsed.UnmatchedTokens is [var word, ..] ? UnknownWord(command, word) : parsed.Errors[0].Message);
+        // A list of arguments takes every unknown word.
+        var listed = command.Arguments.Where(argument => argument.Arity.MaximumNumberOfValues > 1)
+            .SelectMany(argument => parsed.GetResult(argument)?.Tokens ?? []).Select(token => token.Value);
+        var word = parsed.UnmatchedTokens.Concat(listed.Where(one => one.StartsWith('-'))).FirstOrDefault();
+        Terminal.Warn(word is null ? parsed.Errors[0].Message : UnknownWord(command, word));
         Console.Error.WriteLine($"See: pcmk-kpatch {(command is Subcommand ? $"{command.Name} " : "")}--help");
         return Exit.NotDone;
     }

@@ -82,6 +82,14 @@ internal sealed class Subcommand : Command
         return argument;
     }
 
+    /// <summary>Any number of arguments.</summary>
+    public static Argument<string[]> Words(string name, string help)
+    {
+        var argument = new Argument<string[]>(name) { Description = help, Arity = ArgumentArity.ZeroOrMore };
+        argument.Validators.Add(RefuseOptionAsValue);
+        return argument;
+    }
+
     /// <summary>Refuses the first one together with any of the others.</summary>
     public Subcommand Alone(Option first, params Symbol[] others)
     {

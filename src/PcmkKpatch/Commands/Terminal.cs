@@ -56,6 +56,7 @@ internal static class Terminal
 [JsonSerializable(typeof(InspectReport))]
 [JsonSerializable(typeof(RehearsalReport))]
 [JsonSerializable(typeof(RolloutReport))]
+[JsonSerializable(typeof(UpdateReport))]
 internal sealed partial class CommandJson : JsonSerializerContext;
 
 /// <summary>The values of the parameter "drain".</summary>

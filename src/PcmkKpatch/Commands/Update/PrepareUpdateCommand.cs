@@ -33,10 +33,13 @@ internal static class PrepareUpdateCommand
         var prepared = new PreparedUpdate(request.Id);
         folder.Write(prepared with { Problem = $"the download broke off: journalctl -u {Updater.PreparationUnit}" });
         var approved = new Candidates().ReadKept().FirstOrDefault(kept => kept.Id == request.Digest)?.Approval;
-        prepared = FindObstacle(services.Host.Node) is { } problem
+        var node = services.Host.Node;
+        // On a parked node, the agent is stopped.
+        var policy = services.Host.ReadPolicy() ?? JournalFile.OfThisNode.Read().Run?.Policy;
+        var past = request.IsUndo ? LastUpdate.Read(request.Undoes, node, policy) : null;
+        prepared = FindObstacle(node) is { } problem
             ? prepared with { Problem = problem }
-            : new UpdateDownload(services.Host.Node, approved).Prepare(
-                request, services.Kernel.Read(), WantsPatch(services.Host.ReadPolicy()));
+            : new UpdateDownload(node, approved, past).Prepare(request, services.Kernel.Read(), WantsPatch(policy));
         folder.Write(prepared);
         Terminal.Print(prepared.Problem ?? $"ready to update {InstallPackages.Of(prepared).Describe()}");
         return Exit.NothingToDo;

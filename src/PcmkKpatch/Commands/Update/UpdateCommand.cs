@@ -1,203 +1,127 @@
+using System.CommandLine;
+
 namespace PcmkKpatch.Commands;
 
-/// <summary>
-/// pcmk-kpatch update: shows what an update would do, asks, and places the request in the CIB. The nodes do the rest
-/// by themselves. This command only stays until they have downloaded their packages, and agree on them.
-/// </summary>
-internal sealed class UpdateCommand(Services services, IUpdates updates)
+/// <summary>What you have typed.</summary>
+/// <param name="Kind">On a cluster that follows an approved file, all updates are the approved ones.</param>
+internal sealed record UpdateWish(UpdateKind Kind)
 {
-    private const string HowToCancel = "To withdraw it: pcmk-kpatch update --cancel";
-    private const int MostTries = 10;
-    private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
+    /// <summary>The packages of an undo.</summary>
+    public IReadOnlyList<string> Packages { get; init; } = [];
+
+    /// <summary>The text after --at, or null.</summary>
+    public string? At { get; init; }
+
+    public bool IsConfirmed { get; init; }
+
+    public bool Waits { get; init; }
+
+    public bool AsJson { get; init; }
+
+    public DateTimeOffset? ReadTime(DateTimeOffset now, out string? error)
+    {
+        error = null;
+        return At is null ? null : TypedTime.Future(At, now, TimeZoneInfo.Local, out error);
+    }
+
+    /// <summary>That request is what this command has placed, or would have. "3d" counts from then.</summary>
+    public bool IsRepeatOf(UpdateRequest request) => !request.IsUnreadable && request.Packages.SequenceEqual(Packages)
+        && (request.Kind == Kind || (request.Kind, Kind) is (UpdateKind.Approved, UpdateKind.All))
+        && request.At == ReadTime(request.Since, out var error) && error is null;
+
+    /// <summary>Says how far it is. With --json, the standard output only has the result.</summary>
+    public void Say(string line) =>
+        (AsJson ? Console.Error : Console.Out).WriteLine(PlainText.Clean(line, Terminal.LongestLine));
+}
+
+/// <summary>pcmk-kpatch update: its options, and the withdrawal of a request.</summary>
+internal static class UpdateCommand
+{
+    public const string HowToCancel = "To withdraw it: pcmk-kpatch update --cancel";
+
+    private static readonly Option<bool> s_security = Subcommand.Flag("--security", "Only security updates");
+    private static readonly Option<bool> s_undo = Subcommand.Flag("--undo", "Take the last update back");
+    private static readonly Option<bool> s_hook = Subcommand.Flag("--hook", "Have your hook do the work, not dnf");
+    private static readonly Option<bool> s_reboot = Subcommand.Flag("--reboot", "With --hook: reboot after it");
+    private static readonly Option<bool> s_yes = Subcommand.Flag("--yes", "Do not ask before it begins");
+    private static readonly Option<bool> s_wait = Subcommand.Flag("--wait", "Stay until all nodes are done");
+    private static readonly Option<bool> s_json = Subcommand.Json();
+
+    private static readonly Option<string?> s_at = Subcommand.Text(
+        "--at", "TIME", "Begin then, or in the first window after that: 2026-12-05T22:00 or 3d");
+
+    private static readonly Option<bool> s_cancel =
+        Subcommand.Flag("--cancel", "Withdraw the request. A node that is installing finishes its run");
+
+    private static readonly Option<bool> s_repair =
+        Subcommand.Flag("--repair", "Repeat the update of this node, after it has failed");
+
+    private static readonly Argument<string[]> s_packages =
+        Subcommand.Words("PACKAGE", "With --undo: only these packages. For the kernel, name kernel");
 
     public static Subcommand Define(Services services)
     {
-        var security = Subcommand.Flag("--security", "Only security updates");
-        var hook = Subcommand.Flag("--hook", "Have your hook do the work, instead of dnf");
-        var reboot = Subcommand.Flag("--reboot", "With --hook: reboot each node after it");
-        var yes = Subcommand.Flag("--yes", "Do not ask before it begins");
-        var cancel = Subcommand.Flag("--cancel", "Withdraw the request. A node that is installing finishes its run");
-        var repair = Subcommand.Flag("--repair", "Repeat the update of this node, after it has failed");
+        Symbol[] ofRequest = [s_security, s_undo, s_hook, s_reboot, s_at, s_yes, s_wait, s_json];
         var command = new Subcommand(
             CommandGroup.Act, "update", "update the packages of all nodes, one node at a time",
-            [security, hook, reboot, yes, cancel, repair],
-            parsed =>
-            {
-                var update = new UpdateCommand(services, new CibUpdates());
-                if (parsed.GetValue(cancel))
-                    return update.Cancel();
-                if (parsed.GetValue(reboot) && !parsed.GetValue(hook))
-                    return Terminal.Refuse("--reboot needs --hook. An update with dnf always reboots the nodes");
-                var kind = parsed switch
-                {
-                    _ when parsed.GetValue(reboot) => UpdateKind.HookAndReboot,
-                    _ when parsed.GetValue(hook) => UpdateKind.Hook,
-                    _ => parsed.GetValue(security) ? UpdateKind.Security : UpdateKind.All,
-                };
-                return parsed.GetValue(repair) ? UpdateRepair.Execute() : update.Begin(kind, parsed.GetValue(yes));
-            })
+            [.. ofRequest, s_cancel, s_repair, s_packages], parsed => Execute(services, parsed))
         {
             Description = "Shows which packages dnf would install, which kernel would run, and what fails over, and "
                 + "asks. Then all nodes download and test their packages. If they agree on the versions, each node is "
                 + "drained once, updated, rebooted, and gets its live patch. Windows and holds apply. Ctrl-C does not "
-                + "withdraw the request. Exit code 2 means that the update was refused.",
+                + "withdraw the request, and you can repeat the command. Exit code 2 means that the update was "
+                + "refused, or with --wait that it has failed or was withdrawn.",
             Example = "pcmk-kpatch update --security",
         };
-        return command.Alone(cancel, security, hook, reboot, yes, repair).Alone(repair, security, hook, reboot, yes)
-            .Alone(security, hook, reboot);
+        return command.Alone(s_cancel, [.. ofRequest, s_repair]).Alone(s_repair, ofRequest)
+            .Alone(s_security, s_hook, s_reboot, s_undo).Alone(s_undo, s_hook, s_reboot);
     }
 
-    private int Begin(UpdateKind kind, bool isConfirmed)
+    private static int Execute(Services services, ParseResult parsed)
     {
-        var isByHook = kind is UpdateKind.Hook or UpdateKind.HookAndReboot;
-        var hook = services.Host.ReadPolicy()?.Hook;
-        if (isByHook && hook is null)
-            return Refuse([Catalogue.UpdateNoHook.With(services.Host.NameOfNode())]);
-        if (!isByHook && services.Host.ReadPolicy()?.Approved is { } approved)
-            return Refuse([Catalogue.ApprovedOnly.With(approved)]);
-        if (!isByHook && DnfUpdate.FindObstacle() is { } obstacle)
-            return Refuse([Catalogue.UpdateNoDnf.With(services.Host.NameOfNode(), obstacle)]);
-        var earlier = updates.Read();
-        if (earlier is { IsRefused: false })
-            return Terminal.Refuse($"{UpdateStatus.Of(earlier).Summary}. {HowToCancel}");
-        // dnf and Pacemaker are asked at the same time.
-        var cluster = new Lazy<ClusterView>(ReadWithAgents);
-        var packages = isByHook ? null : Task.Run(() => PreviewPackages(cluster, kind == UpdateKind.Security));
-        var view = cluster.Value;
-        var offer = UpdateOffer.Read(services, view);
-        if (offer.FindObstacles() is { Count: > 0 } obstacles)
-            return Refuse(obstacles);
-
-        var kernel = "";
-        try
+        var packages = parsed.GetValue(s_packages) ?? [];
+        if (packages is [var first, ..] && !parsed.GetValue(s_undo))
+            return Terminal.Refuse($"'{first}': only --undo takes the names of packages");
+        if (parsed.GetValue(s_reboot) && !parsed.GetValue(s_hook))
+            return Terminal.Refuse("--reboot needs --hook. An update with dnf always reboots the nodes");
+        if (parsed.GetValue(s_cancel))
+            return Cancel(services, new CibUpdates());
+        if (parsed.GetValue(s_repair))
+            return UpdateRepair.Execute();
+        var kind = parsed switch
         {
-            if (packages is null)
-                offer.Print(hook!, reboots: kind == UpdateKind.HookAndReboot);
-            else
-                kernel = Show(offer, packages);
-        }
-        catch (UpdateRefusedException refused)
-        {
-            return Refuse([refused.Issue]);
-        }
-
-        return isConfirmed || Confirmation.Ask(Console.Out)
-            ? Request(kind, kernel, earlier, offer)
-            : Confirmation.RefuseWithout();
-    }
-
-    private int Request(UpdateKind kind, string kernel, UpdateRequest? earlier, UpdateOffer offer)
-    {
-        var request = new UpdateRequest
-        {
-            Id = Guid.NewGuid().ToString("N")[..12],
-            Kind = kind,
-            Kernel = kernel,
-            Nodes = offer.Nodes,
-            By = Caller.Name,
-            Since = DateTimeOffset.UtcNow,
+            _ when parsed.GetValue(s_reboot) => UpdateKind.HookAndReboot,
+            _ when parsed.GetValue(s_hook) => UpdateKind.Hook,
+            _ when parsed.GetValue(s_undo) => UpdateKind.Undo,
+            _ => parsed.GetValue(s_security) ? UpdateKind.Security : UpdateKind.All,
         };
-        if (!updates.Swap(earlier, request))
-            return Terminal.Refuse("another update has just been requested. See: pcmk-kpatch status");
-        Terminal.Print("It is requested, and continues after Ctrl-C. The nodes get ready …");
-        return Follow(request, offer);
-    }
-
-    // After a refusal, the agent cleans up its failed action, and then seems stopped until it is probed.
-    private ClusterView ReadWithAgents()
-    {
-        for (var tries = 1; ; tries++, Thread.Sleep(s_poll))
+        var wish = new UpdateWish(kind)
         {
-            var view = services.Cluster.Read(asksDc: false);
-            if (tries == MostTries || AgentChecks.FindMissing(view).Count == 0)
-                return view;
-        }
+            Packages = [.. packages.Distinct().Order(StringComparer.Ordinal)],
+            At = parsed.GetValue(s_at),
+            IsConfirmed = parsed.GetValue(s_yes),
+            Waits = parsed.GetValue(s_wait),
+            AsJson = parsed.GetValue(s_json),
+        };
+        return new UpdateRequester(services, new CibUpdates(), wish).Execute();
     }
 
-    private (UpdateKernel, UpdatePreview) PreviewPackages(Lazy<ClusterView> cluster, bool isSecurityOnly)
-    {
-        using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
-        var withPatch = PrepareUpdateCommand.WantsPatch(services.Host.ReadPolicy());
-        var update = new DnfUpdate(dnf, cluster.Value.LocalNode, services.Kernel.Read(), withPatch);
-        var others = cluster.Value.Nodes.Where(node => node.IsMember).Select(node => node[AttributeNames.Kernel]);
-        var kernel = update.Choice.Choose(isSecurityOnly, others);
-        return (kernel, update.Preview(kernel.Release, isSecurityOnly));
-    }
-
-    // Returns the release of the kernel.
-    private string Show(UpdateOffer offer, Task<(UpdateKernel, UpdatePreview)> packages)
-    {
-        Terminal.Print("Asking dnf …");
-        var (kernel, preview) = packages.GetAwaiter().GetResult();
-        offer.Print(preview, kernel, services.Kernel.Read().Release);
-        return kernel.Release;
-    }
-
-    private int Follow(UpdateRequest placed, UpdateOffer offer)
-    {
-        for (var counts = new Dictionary<string, int>(); ; Thread.Sleep(s_poll))
-        {
-            // This node may be the first one to leave the cluster.
-            if (!Fact.Try(updates.Read).IsKnown(out var request, out var unknown))
-                return Terminal.Refuse($"{unknown}. The update continues. See: pcmk-kpatch status");
-            if (request?.Id != placed.Id)
-            {
-                Terminal.Print("The request is gone: no node had anything to do, or it was withdrawn");
-                return Exit.NothingToDo;
-            }
-
-            foreach (var node in request.Nodes.Where(node => !counts.ContainsKey(node)))
-            {
-                if (UpdateList.Parse(updates.ReadList(node), request.Id) is not { } packages)
-                    continue;
-                counts[node] = packages.Count;
-                Terminal.Print(packages.Count == 0
-                    ? $"{node} has nothing to install"
-                    : $"{node} has downloaded and tested {PreparedUpdate.Count(packages.Count)}");
-            }
-
-            if (request.IsRefused)
-                return Withdraw(request);
-            if (!request.IsAgreed)
-                continue;
-            // A node without work deletes its list when it has noted that it is done.
-            bool HasWork(string node) => offer.Kernels[node] != request.Kernel
-                || (counts.TryGetValue(node, out var count) ? count > 0 : !request.Done.Contains(node));
-            if (!request.AsksForHook && !request.Nodes.Any(HasWork))
-            {
-                Terminal.Print("No node has anything to install, so none is drained");
-                return Exit.NothingToDo;
-            }
-
-            var ready = request.AsksForHook ? "are ready" : "agree on the versions";
-            Terminal.Print($"All nodes {ready}. The first run begins {offer.DescribeStart()}");
-            Terminal.Print($"To follow it: pcmk-kpatch status --watch. {HowToCancel}");
-            return Exit.NothingToDo;
-        }
-    }
-
-    // You have seen why, so no node has to remind you.
-    private int Withdraw(UpdateRequest refused)
-    {
-        _ = updates.Swap(refused, null);
-        var issue = Catalogue.UpdateRefused.With(refused.RefusedBy, refused.Reason);
-        return Refuse([issue with { Remedy = "fix that, and request it again: pcmk-kpatch update" }]);
-    }
-
-    private int Cancel()
+    private static int Cancel(Services services, CibUpdates updates)
     {
         // The nodes may change it at the same moment.
         while (updates.Read() is { } request)
         {
             if (!updates.Swap(request, null))
                 continue;
-            Terminal.Print($"withdrawn: the update that {request.By} requested at {TimeText.Utc(request.Since)}");
+            var what = $"withdrawn: {request.DescribeWithOrigin()}";
+            Terminal.Print(what);
+            OperatorAction.Announce(services.Host, Event.UpdateWithdrawn, what);
             if (request.Kind == UpdateKind.Approved)
                 Terminal.Print("The nodes request it again, as it is approved. To stop them: pcmk-kpatch hold --all");
-            else if (request.Done.Count > 0)
+            else if (request is { Done.Count: > 0, IsUndo: false })
             {
                 Terminal.Print($"{string.Join(", ", request.Done)} had it already, so the nodes may differ now. To "
-                    + "update the others: pcmk-kpatch update");
+                    + "update the others: pcmk-kpatch update. To take it back: pcmk-kpatch update --undo");
             }
 
             if (services.Tokens.Read() is { State: TokenState.Held } token)
@@ -207,13 +131,5 @@ internal sealed class UpdateCommand(Services services, IUpdates updates)
 
         Terminal.Print("no update is requested");
         return Exit.NothingToDo;
-    }
-
-    private static int Refuse(IReadOnlyList<Issue> issues)
-    {
-        Terminal.Print("Nothing was changed.");
-        foreach (var (head, text) in issues.SelectMany(issue => issue.Lines("Refused")))
-            TerminalText.WriteWrapped(Console.Out, head, text, indent: 9);
-        return Exit.ActionRequired;
     }
 }

@@ -21,10 +21,6 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     public IReadOnlyList<string> Nodes { get; } =
         [.. plan.Nodes.Where(node => node.NotPatched is null).Select(node => node.Name)];
 
-    /// <summary>The kernel that each of them runs.</summary>
-    public IReadOnlyDictionary<string, string> Kernels =>
-        Nodes.ToDictionary(node => node, node => view.Node(node)![AttributeNames.Kernel]);
-
     public static UpdateOffer Read(Services services, ClusterView view)
     {
         using var progress = new Progress();
@@ -36,8 +32,13 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     }
 
     /// <summary>What you must fix first.</summary>
-    public IReadOnlyList<Issue> FindObstacles()
+    /// <param name="afterFailure">
+    /// The undo is to make the cluster whole. So what the failure has left is no obstacle, and each run checks itself.
+    /// </param>
+    public IReadOnlyList<Issue> FindObstacles(bool afterFailure)
     {
+        if (afterFailure)
+            return [.. ClusterChecks.Check(view)];
         var withAgent = view.FindNodesWithAgent();
         List<Issue> issues = [.. Refusals.Where(issue => !IsPassing(issue))];
         // The run of another node may have stopped it for a while.
@@ -51,59 +52,81 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     private IEnumerable<Issue> Refusals =>
         plan.Join(GateLevel.Refuse).Where(issue => !issue.Id.StartsWith("patch.", StringComparison.Ordinal));
 
-    /// <param name="preview">What dnf would do on this node.</param>
-    /// <param name="kernel">Which kernel would run, and why.</param>
-    /// <param name="running">The kernel of this node.</param>
-    public void Print(UpdatePreview preview, UpdateKernel kernel, string running)
+    /// <summary>Adds what happens in the cluster.</summary>
+    public UpdateProposal Complete(UpdateProposal proposal, UpdateRequest request, Policy policy) => proposal with
     {
-        var changes = preview.Changes;
+        Nodes = request.Nodes,
+        When = DescribeStart(request, policy),
+        Interruptions = request.Failure is null ? plan.Interruptions?.Select(one => $"{one}").ToList() : null,
+        Warnings = warnings,
+    };
+
+    public void Print(UpdateProposal proposal, UpdateRequest request)
+    {
+        if (!request.AsksForHook)
+            PrintPackages(proposal);
+        foreach (var (head, text) in proposal.Remarks)
+            Write(head, text);
+        var hasOtherKernel = proposal.Kernel.Length > 0
+            && request.Nodes.Any(node => view.Node(node)![AttributeNames.Kernel] != proposal.Kernel);
+        if (request.AsksForHook || proposal.Packages.Count > 0 || hasOtherKernel)
+            PrintCourse(proposal, request);
+        else
+            Write("Next", "the other nodes ask their dnf. Only one that has something to change leaves the cluster");
+    }
+
+    private static void PrintPackages(UpdateProposal proposal)
+    {
+        var changes = proposal.Packages;
         var width = changes.Select(change => change.Name.Length).DefaultIfEmpty().Max();
         foreach (var change in changes)
             Terminal.Print($"  {change.Name.PadRight(width)}  {change.DescribeVersions()}");
-        var count = PreparedUpdate.Count(changes.Count);
+        var size = proposal.Bytes is { } bytes ? $", {bytes / 1e6:0.#} MB" : "";
         Write("Packages", changes.Count == 0
-            ? $"none on {view.LocalNode}. Other nodes may have some"
-            : $"{count} on {view.LocalNode}, {preview.Bytes / 1e6:0.#} MB. The other nodes must get the same versions");
-        foreach (var skipped in preview.Skipped)
+            ? $"none on {proposal.Node}. Other nodes may have some"
+            : $"{PreparedUpdate.Count(changes.Count)} on {proposal.Node}{size}. The other nodes must get the same "
+                + "versions");
+        foreach (var skipped in proposal.Skipped)
             Write("Skipped", skipped.ToString());
-        Write("Kernel", kernel.Describe(running));
-        if (changes.Count > 0 || Kernels.Values.Any(release => release != kernel.Release))
-            PrintCourse("updated and rebooted");
-        else
-            Write("Next", "the other nodes ask their dnf. Only one that finds updates leaves the cluster for them");
+        Write("Kernel", proposal.KernelWhy!);
     }
 
-    /// <param name="hook">Its path.</param>
-    /// <param name="reboots">Each node reboots after it.</param>
-    public void Print(string hook, bool reboots)
+    private void PrintCourse(UpdateProposal proposal, UpdateRequest request)
     {
-        Write("Hook", $"{hook} drained, while the cluster is stopped on that node. It is never killed");
-        PrintCourse(reboots ? "and rebooted after the hook" : "and not rebooted");
-    }
-
-    private void PrintCourse(string afterDrain)
-    {
-        Write("Order", $"{string.Join(", ", Nodes)} (likely). Each is drained once, {afterDrain}");
-        foreach (var node in plan.Nodes.Where(node => node.NotPatched is not null))
+        var what = request switch
+        {
+            { AsksForHook: true } => "Each is drained once",
+            { IsUndo: true } => "Each that has the update is drained once, and rebooted",
+            _ => "Each is drained once, updated and rebooted",
+        };
+        Write("Order", $"{string.Join(", ", proposal.Nodes)} (likely). {what}");
+        foreach (var node in plan.Nodes.Where(node => !proposal.Nodes.Contains(node.Name)))
             Write("Left out", $"{node.Name}: {node.NotPatched}");
-        Write("Expect", plan.Interruptions switch
+        Write("Expect", proposal.Interruptions switch
         {
             null => "the services of each node move to other nodes, or stop",
             [] => "no service is interrupted",
             var services => $"interruptions: {string.Join(", ", services)}",
         });
-        Write("When", DescribeStart());
+        Write("When", proposal.When);
         Write("Note", NoEarlyReturn);
         foreach (var (head, text) in warnings.SelectMany(issue => issue.Lines("Warning")))
             Write(head, text);
     }
 
-    public string DescribeStart() => Refusals.FirstOrDefault(IsPassing) switch
+    private string DescribeStart(UpdateRequest request, Policy policy)
     {
-        null => plan.When.Summary,
-        { } issue when ScheduleChecks.IsOfTimetable(issue.Id) => plan.When.Summary,
-        { } issue => NodeState.JoinRemedy($"not yet, because {issue.Why}", issue.Remedy),
-    };
+        if (request.At is not null && UpdateStatus.FindStart(request, policy) is { } start)
+            return $"at {policy.Timetable().Describe(start)}";
+        if (request.Failure is { } failure)
+            return $"on {failure.Node} first, and at once if it is parked. On other nodes: {plan.When.Summary}";
+        return Refusals.FirstOrDefault(IsPassing) switch
+        {
+            null => plan.When.Summary,
+            { } issue when ScheduleChecks.IsOfTimetable(issue.Id) => plan.When.Summary,
+            { } issue => NodeState.JoinRemedy($"not yet, because {issue.Why}", issue.Remedy),
+        };
+    }
 
     private static bool IsPassing(Issue issue) =>
         s_passing.Any(family => issue.Id.StartsWith(family, StringComparison.Ordinal));
