@@ -10,9 +10,12 @@ internal static class SelfCheck
     private static Task<Fact<DnfKernels?>>? s_metadata;
     private static RebootView? s_view;
 
+    /// <summary>More questions for dnf. They must be set before its metadata is read.</summary>
+    public static Action<DnfSession>? AskMore { get; set; }
+
     /// <summary>Has dnf's metadata read while this process does something else.</summary>
     public static void LoadMetadata(string release) =>
-        s_metadata ??= Task.Run(() => Fact.Try(() => RebootReader.ReadCache(release)));
+        s_metadata ??= Task.Run(() => Fact.Try(() => RebootReader.ReadCache(release, AskMore)));
 
     /// <summary>Downloads the metadata if dnf has none.</summary>
     public static void FillMetadata(string release)

@@ -17,7 +17,7 @@ internal static class SelfCheckCommand
 
     private static int Execute(NodePorts ports)
     {
-        _ = Attempt.Run(() => SelfCheck.LoadMetadata(ports.Kernel.Read().Release));
+        var lacking = Fact.Try(() => AskDnf(ports)).OrNull();
         // This does not wait for dnf, because this node may crash soon, too. If a patch is still loaded at boot after
         // this, it is one of the findings.
         var probation = Probation.Of(ports, ThisHost.Now);
@@ -37,11 +37,16 @@ internal static class SelfCheckCommand
         var reboot = Fact.Try(() => CheckReboot(ports, policy)).OrNull();
         var next = SelfCheck.ReadNextView(ports, policy);
         var whyNoPatches = next.IsKnown(out var kernel, out _) ? NextKernelChecks.FindWhyNoPatches(kernel) : null;
-        var facts = new NodeFacts(packages, kernel?.Release, whyNoPatches, reboot);
+        var facts = new NodeFacts(packages, kernel?.Release, whyNoPatches, reboot)
+        {
+            Security = Fact.Try(() =>
+                lacking?.CountSecurityUpdates(SelfCheck.ReadRebootView(ports, policy, ports.Kernel.Read()))).OrNull(),
+            Approved = lacking?.Approved,
+        };
         facts.Write();
         // After a rollout, you look at "status". The agent would only publish it in its next monitor.
-        if (reboot is not null && Attempt.Run(() => NodePublisher.PublishReboot(reboot)) is { } notPublished)
-            Terminal.Warn($"whether the reboot can wait was not published yet: {notPublished}");
+        if (reboot is not null && Attempt.Run(() => NodePublisher.PublishNeeds(reboot, facts.Security)) is { } why)
+            Terminal.Warn($"whether the reboot can wait was not published yet: {why}");
         var findings = new NodeFindings(
             DateTimeOffset.UtcNow,
             [.. SelfCheck.Find(ports, policy, host, next), .. inPatch.OrNull() ?? [], .. ofRun.OrNull() ?? []]);
@@ -55,6 +60,16 @@ internal static class SelfCheckCommand
             PacemakerCluster.RestoreAttributes();
         ReportLastingProblem(ports, policy);
         return Exit.NothingToDo;
+    }
+
+    // Returns at once. The answers are there when the metadata is.
+    private static LackingPackages AskDnf(NodePorts ports)
+    {
+        var release = ports.Kernel.Read().Release;
+        var lacking = new LackingPackages(ports.Host.ReadPolicy(), release);
+        SelfCheck.AskMore = lacking.Ask;
+        SelfCheck.LoadMetadata(release);
+        return lacking;
     }
 
     // You may have disabled the agent, or put the node in standby, and forgotten that.

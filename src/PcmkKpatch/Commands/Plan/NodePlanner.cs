@@ -75,8 +75,9 @@ internal sealed class NodePlanner(
         {
             if (purpose == PlanPurpose.Update)
                 return plan with { Due = true, NewKernel = plan.Kernel ?? "", Update = "" };
-            if (Update is { IsAgreed: true } && Update.IsOpenOn(node.Name))
-                return plan with { Due = true, NewKernel = Update.Kernel, Update = Update.Id };
+            if (Update is { IsAgreed: true } && Update.IsOpenOn(node.Name)
+                && Work.Of(Update, plan.Kernel ?? "") is var work)
+                return plan with { Due = true, NewKernel = work.Kernel, Update = Update.Id };
             var due = PublishedWork.IsDue(node, release => ports.ChoosePatch(policy, release));
             // The result of a rehearsal says nothing of a reboot.
             var newKernel = NodeState.Parse(node.State).IsDue == false ? null : FindNewKernel(node);

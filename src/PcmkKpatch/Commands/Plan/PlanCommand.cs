@@ -101,7 +101,6 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             Refused = NodePlanner.AtLevel(GateLevel.Refuse, policy.Levels(policy.Drain), issues.Select(remedies.Fit)),
             Warnings = NodePlanner.AtLevel(GateLevel.Warn, policy.Levels(policy.Drain), issues),
             Nodes = PlanNodes(planner, nodes, view),
-            Update = planner.Update is { } update ? UpdateStatus.Of(update) : null,
             Notes = [.. Notes(wanted is not null, policy, view, planner)],
         };
         return PlanSummary.Complete(AddRollout(report, planner, policy, remedies));
@@ -121,6 +120,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             Reboots = RebootStatus.Of(view.Nodes),
             Drifts = [.. DriftChecks.Find(view).Select(PlanDrift.Of)],
             Nodes = nodes,
+            Update = planner.Update is { } update ? UpdateStatus.Of(update, policy) : null,
         };
     }
 
@@ -257,6 +257,8 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             yield return UpdateOffer.NoEarlyReturn;
         if (policy.HealthCheck is { } check)
             yield return $"{check} was not run. A run does that";
+        if (planner.Update is null && LackingPackages.DescribeApproved(policy) is { } lacking)
+            yield return $"of the approved file, {lacking}";
         if (DescribeUntested(policy) is { } untested)
             yield return untested;
         if (Parameters.IsPackage(policy.Patch) && policy.Approved is null)

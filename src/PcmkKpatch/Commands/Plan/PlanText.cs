@@ -31,8 +31,8 @@ internal static class PlanText
     public static void PrintForecast(PlanReport report)
     {
         Print("Plan", report.Summary);
-        if (report.Update is { } update)
-            Print("Update", update.Summary);
+        foreach (var (head, text) in report.Update?.Lines() ?? [])
+            Print(head, text);
         PrintIssues("Refused", report.Join(GateLevel.Refuse));
         PrintIssues("Warning", report.Join(GateLevel.Warn));
         PrintRollout(report);
