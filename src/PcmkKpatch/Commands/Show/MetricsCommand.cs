@@ -64,6 +64,7 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
             Quarantined = Fact.Try(() => ProbationStore.List().Count),
             ActionRequired = advice is null ? here.Stuck?.What ?? here.ActionRequired : FindRequiredAction(advice),
             IsActionUnknown = advice?.IsUnknown == true,
+            ClusterName = query?.Cluster.Name ?? ClusterQuery.ReadStoredName(),
             Cluster = query is null
                 ? Fact.Unknown<ClusterMetricsView>("it does not answer")
                 : Fact.Known(ClusterPartOf(query)),
@@ -77,7 +78,7 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
         var cluster = query.Cluster;
         var holds = cluster.Holds.Select(stored => stored.Hold).ToList();
         return new(cluster.View, cluster.Token, query.TokenIsOld, query.InOurStandby, holds)
-        { Update = cluster.Update };
+        { Update = cluster.Update, LastUpdate = cluster.LastUpdate };
     }
 
     private Fact<PatchState?> PatchStateOf(Fact<KernelView> running, Fact<Policy?> wanted)

@@ -71,6 +71,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             .Select(problem => NodeState.JoinRemedy(problem.Summary, problem.WhatToDo!));
         return new StatusReport
         {
+            Cluster = cluster.Name,
             LocalNode = view.LocalNode,
             Dc = view.Dc,
             Quorum = view.QuorumByCib && view.QuorumByMembership,
@@ -92,7 +93,10 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             Rehearsal = cluster.Rehearsal is { } request
                 ? RehearsalStatus.Of(request, view, query.Now)
                 : null,
-            Update = cluster.Update is { } update ? UpdateStatus.Of(update) : null,
+            Update = cluster.Update is { } update ? UpdateStatus.Of(update, query.Policy) : null,
+            LastUpdate = cluster.LastUpdate?.UtcDateTime,
+            SecurityUpdates = SecurityUpdates.OfAll(view.Nodes),
+            Approved = cluster.Update is null ? LackingPackages.DescribeApproved(query.Policy) : null,
             LastRollout = LastRolloutStatus.Of(cluster.Histories),
         };
     }
@@ -117,6 +121,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
             NotPatched = node.WhyNotPatched,
             ReadNow = isHere,
             Unhealthy = node.Unhealthy,
+            SecurityUpdates = SecurityUpdates.Of(node),
         };
     }
 }

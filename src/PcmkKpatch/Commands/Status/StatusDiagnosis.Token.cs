@@ -16,7 +16,7 @@ internal sealed partial class StatusDiagnosis
                     $"another node wrote a token that this version cannot read: {Token.Text}",
                     "another node runs a newer pcmk-kpatch: upgrade this node");
             case TokenState.Halted:
-                return AboutHalt(Token);
+                return AboutUndo(Token) ?? AboutHalt(Token);
         }
 
         var holder = View.Node(Token.Node);
@@ -65,14 +65,25 @@ internal sealed partial class StatusDiagnosis
         var state = NodeState.Parse((node == View.LocalNode ? query.Here.ActionRequired : null) ?? holder.State);
         if (outage is null && !state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
         {
-            var whatToDo = ParkedAdvice.Find(token, View, isUpdateRequested: query.Cluster.Update is not null);
-            return new($"{node} is parked: {token.Reason}", whatToDo);
+            var whatToDo = ParkedAdvice.Find(token, View, query.Cluster.Update?.Kind);
+            return AboutUndo(token, state) ?? new($"{node} is parked: {token.Reason}", whatToDo);
         }
 
         var services = outage is null ? "" : $": {string.Join(", ", outage.Services)}";
         return new(
             $"{node} is parked: {NodeState.Outage}{services}. It is parked because: {token.Reason}",
             $"only {node} can run them. To start them on its kernel as it is, run on {node}: pcmk-kpatch abort");
+    }
+
+    // You have already answered the failure. Null if you have not.
+    private Advice? AboutUndo(Token token, NodeState? parked = null)
+    {
+        if (query.Cluster.Update is not { IsUndo: true } undo || !undo.Answers(token))
+            return query.Cluster.Update is { IsUndo: true } ? AboutRefusedUpdate() : null;
+        if (parked?.Text.StartsWith(NodeState.NoUndo, StringComparison.Ordinal) != true)
+            return new($"{undo.Failure?.Node ?? token.Node} has failed, and the nodes get ready for the undo", null);
+        return (token.Node == View.LocalNode ? AboutRequiredAction() : null)
+            ?? new($"{token.Node} is parked: {WhyOf(parked)}", AskOn(token.Node));
     }
 
     private Advice AboutRun(Token token, NodeView holder)

@@ -35,7 +35,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         AboutOutage() ?? AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
             ?? query.FindStoredProblems().FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
             ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutFailedService() ?? AboutBlockedNode()
-            ?? AboutLackingPatch() ?? AboutPostponedRun() ?? Idle();
+            ?? AboutLackingPatch() ?? AboutPostponedRun() ?? AboutUnlistedPackages() ?? Idle();
 
     // A parked node has a text of its own, which also says why it is parked.
     private Advice? AboutOutage()
@@ -77,6 +77,13 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         ? new(issue.Why, issue.Remedy)
         : null;
 
+    // No approved file ever brings their fixes.
+    private Advice? AboutUnlistedPackages() => View.Nodes
+        .Select(node => (node.Name, Packages: SecurityUpdates.Of(node)?.Unlisted))
+        .Where(node => node.Packages?.Count > 0 && query.Cluster.Update is null && query.Policy.Approved is not null)
+        .Select(node => Catalogue.ApprovedUnlisted.With(node.Name, node.Packages!))
+        .Select(issue => new Advice(issue.Why, issue.Remedy)).FirstOrDefault();
+
     private Advice Idle()
     {
         if (Agent is not null)
@@ -100,6 +107,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         var due = View.Nodes.Where(node => NodeState.Parse(node.State).IsDue == true).Select(node => node.Name);
         // The state of a node does not say which of them.
         var what = query.Policy.Reboot == KernelReboot.No ? "a patch" : "a patch or a reboot";
+        what = query.Policy.Approved is null ? what : "the approved file";
         what = query.Cluster.Update is { IsRefused: false } ? "an update" : what;
         return string.Join(", ", due) is { Length: > 0 } names ? $", and {what} is due on {names}" : "";
     }

@@ -86,10 +86,10 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
             yield return new("Refused", $"{patch} is quarantined, so no node loads it");
         foreach (var warning in report.Warnings)
             yield return new("Warning", warning) { HasCommands = true };
-        if (report.Update is { } update)
-            yield return new("Update", update.Summary);
-        foreach (var same in (report.Update?.Skipped ?? []).GroupBy(package => package.Reason))
-            yield return new("Skipped", $"{string.Join(", ", same.Select(package => package.Name))}: {same.Key}");
+        foreach (var (head, text) in report.Update?.Lines() ?? [])
+            yield return new(head, text);
+        if (report.Approved is { } approved)
+            yield return new("Approved", approved) { HasCommands = true };
         if (report.Rehearsal is { } rehearsal)
             yield return new("Rehearse", rehearsal.ToString()) { HasCommands = true };
         foreach (var reboot in DescribeReboots(report.Reboots))

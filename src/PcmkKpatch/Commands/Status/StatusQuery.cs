@@ -167,6 +167,7 @@ internal sealed record ClusterQuery(
                 Quarantines = records.Quarantines,
                 Unreadable = records.Unreadable,
                 Update = records.Update,
+                Name = configured.OrNull()?.Properties.GetValueOrDefault("cluster-name"),
                 Policy = configured.OrNull()?.Policy.OrNull(),
                 AgentIssue = FindAgentIssue(configured, view),
                 Lacks = lacks.Await(),
@@ -200,8 +201,21 @@ internal sealed record ClusterQuery(
             Resources = [],
         };
         var stored = CibOnDisk.Read();
-        return new(view, stored.Token, Rehearsal: null, Holds: [], Histories: []) { Update = stored.Update };
+        return new(view, stored.Token, Rehearsal: null, Holds: [], Histories: [])
+        {
+            Update = stored.Update,
+            Name = ReadStoredName(),
+        };
     }
+
+    /// <summary>The name of the cluster, while that does not answer. Pacemaker copies it there from corosync.</summary>
+    public static string? ReadStoredName() => CibOnDisk.ReadValue("cib-bootstrap-options-cluster-name");
+
+    /// <summary>The name of the cluster, or null.</summary>
+    public string? Name { get; init; }
+
+    /// <inheritdoc cref="ClusterMetricsView.LastUpdate"/>
+    public DateTimeOffset? LastUpdate => Histories.Max(history => history.LastUpdate);
 
     /// <summary>The requested update, or null.</summary>
     public UpdateRequest? Update { get; init; }

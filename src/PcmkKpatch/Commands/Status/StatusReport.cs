@@ -5,6 +5,9 @@ namespace PcmkKpatch.Commands;
 /// <summary>The output of "pcmk-kpatch status --json". Names are stable; new ones can be added.</summary>
 internal sealed record StatusReport
 {
+    /// <summary>The name of the cluster, or null.</summary>
+    public string? Cluster { get; init; }
+
     public required string LocalNode { get; init; }
 
     public required string? Dc { get; init; }
@@ -59,6 +62,15 @@ internal sealed record StatusReport
     /// <summary>The requested update, or null.</summary>
     public UpdateStatus? Update { get; init; }
 
+    /// <inheritdoc cref="ClusterMetricsView.LastUpdate"/>
+    public DateTime? LastUpdate { get; init; }
+
+    /// <inheritdoc cref="Core.Kernel.SecurityUpdates.OfAll"/>
+    public SecurityUpdates? SecurityUpdates { get; init; }
+
+    /// <summary>What this node lacks of the approved file, or null.</summary>
+    public string? Approved { get; init; }
+
     /// <summary>The last rollout with at least one run that has ended, or null.</summary>
     public required LastRolloutStatus? LastRollout { get; init; }
 }
@@ -89,6 +101,9 @@ internal sealed record NodeStatus
 
     /// <summary>Pacemaker moves resources away because of the node's health.</summary>
     public required bool Unhealthy { get; init; }
+
+    /// <summary>The security advisories that it has not installed, or null if that is unknown.</summary>
+    public SecurityUpdates? SecurityUpdates { get; init; }
 }
 
 /// <param name="State">absent, free, held, parked, halted or unreadable.</param>
