@@ -26,9 +26,11 @@ internal sealed record KnownRuns
     /// <summary>The nodes whose newest runs cannot be seen now, each with the reason.</summary>
     public IReadOnlyDictionary<string, string> Silent { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Reads what the update with that id has changed on this node. Null if its record is gone.</summary>
-    public Func<string, PreparedUpdate?> ReadUpdate { get; init; } =
-        id => Fact.Try(() => new UpdateFolder(Paths.Updates).Read(id)).OrNull();
+    /// <summary>
+    /// Reads what the update with that id has changed on another node, or on this one. Null if there is no record.
+    /// </summary>
+    public Func<string, string?, PreparedUpdate?> ReadUpdate { get; init; } =
+        (id, other) => Fact.Try(() => new UpdateFolder(Paths.Updates).Read(id, other)).OrNull();
 
     /// <summary>What else you should know.</summary>
     public required IReadOnlyList<string> Notes { get; init; }

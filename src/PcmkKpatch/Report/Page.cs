@@ -55,6 +55,7 @@ internal static class ReportPage
         {Fact("Down", ReportWords.Interruptions(rollout) is { } down ? Html.Text(down) : null)}
         {Fact("Tried", ReportWords.Trials(rollout) is { } tried ? Html.Text(tried) : null)}
         {Fact("Started by", rollout.StartedBy.Count > 0 ? Html.Names(rollout.StartedBy) : null)}
+        {Fact("Requested", rollout.Requested is { } asked ? TimeText.Utc(asked) : null)}
         {string.Concat(rollout.Patches.Select(Patch))}</dl>
         <h3>Timeline</h3>
         {Picture(rollout, id)}
@@ -144,6 +145,8 @@ internal static class ReportPage
             {Fact("Began", TimeText.Utc(run.Began))}
             {Fact("Ended", run.IsOpen ? NotYet : TimeText.Utc(run.Ended))}
             {Fact("Took", ReportWords.Took(run) + away)}
+            {Fact("Kernel", ReportWords.Kernels(run) is { } kernels ? Html.Text(kernels) : null)}
+            {Fact("Patch", ReportWords.Patches(run) is { } patches ? Html.Text(patches) : null)}
             {Fact("Updated", ReportWords.Packages(run) is { } updated ? Html.Text(updated) : null)}
             </dl>
             {Table($"Packages {of}", ["Package", "Before", "After"], packages) + ofSkipped}

@@ -117,6 +117,7 @@ internal sealed class ReportBuilder(
             Seconds = (ended - began).TotalSeconds,
             Interruptions = CountInterruptions(rollout),
             StartedBy = rollout.StartedBy,
+            Requested = rollout.Runs.Min(run => run.Summary.Requested) is { } asked ? ToWholeSeconds(asked) : null,
             Patches = rollout.Patches,
             Nodes = [.. rollout.LastOfEach.Select(last => Node(rollout, last))],
             Runs = [.. rollout.Runs.Select(WithPackages)],
@@ -155,7 +156,11 @@ internal sealed class ReportBuilder(
 
     private ReportedRun WithPackages(PastRun run)
     {
-        var prepared = run.Record?.Update is { IsInstalled: true } update ? known.ReadUpdate(update.Id) : null;
+        var other = run.Record is null && run.Node != known.LocalNode ? run.Node : null;
+        var prepared = run.Summary is { Updated: not null, Update: { } id } ? known.ReadUpdate(id, other) : null;
+        // The node has left out its live patch after it had told the others, because a newer one came.
+        if (prepared?.Changes.Count > run.Summary.Updated)
+            prepared = prepared.WithoutPatch();
         return ReportedRun.Of(run) with { Packages = prepared?.Changes, Skipped = prepared?.Skipped };
     }
 

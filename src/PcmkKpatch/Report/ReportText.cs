@@ -39,6 +39,7 @@ internal static class ReportText
         line("Down", ReportWords.Interruptions(rollout));
         line("Tried", ReportWords.Trials(rollout));
         line("By", List(rollout.StartedBy));
+        line("Requested", rollout.Requested is { } asked ? TimeText.Utc(asked) : null);
         foreach (var patch in rollout.Patches)
         {
             line("Patch", ReportWords.Patch(patch));
@@ -62,6 +63,8 @@ internal static class ReportText
         line("  Waited", run.WaitedSeconds is { } waited ? $"{ReportWords.Time(waited)} for its turn" : null);
         line("  Began", TimeText.Utc(run.Began) + (run.IsOpen ? "" : $", ended {TimeText.Utc(run.Ended)}"));
         line("  Phases", List(run.Phases.Select(phase => $"{phase.Name} {ReportWords.Time(phase.Seconds)}")));
+        line("  Kernel", ReportWords.Kernels(run));
+        line("  Patch", ReportWords.Patches(run));
         line("  Updated", ReportWords.Packages(run));
         foreach (var change in (run.Packages ?? []).Select(change => $"{change.Name} {change.DescribeVersions()}"))
             text.Write($"{"",-Indent}{PlainText.Clean(change, Terminal.LongestLine)}\n");
@@ -148,6 +151,19 @@ internal static class ReportWords
         var away = run.AwaySeconds is { } seconds ? $", away for {Time(seconds)}" : "";
         return $"{run.Word}; took {Took(run)}{away}";
     }
+
+    /// <summary>The old and the new kernel; null if the run has not rebooted its node.</summary>
+    public static string? Kernels(ReportedRun run) => run.OldKernel switch
+    {
+        null => null,
+        var old when old == run.NewKernel => $"{old}, as before",
+        var old => $"{old} -> {run.NewKernel}",
+    };
+
+    /// <summary>The same for its live patches.</summary>
+    public static string? Patches(ReportedRun run) => run.OldKernel is null
+        ? null
+        : $"{(run.From.Count > 0 ? string.Join(", ", run.From) : "none")} -> {run.Patch ?? "none was loaded"}";
 
     /// <summary>How many packages the run has updated, and where they are listed; null if it was no update.</summary>
     public static string? Packages(ReportedRun run) => run.PackageCount switch

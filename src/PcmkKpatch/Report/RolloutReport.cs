@@ -101,8 +101,11 @@ internal sealed record ReportedRollout
     /// <summary>The trials under load that it has passed: at most one for each node after the first.</summary>
     public IReadOnlyList<ReportedTrial> Trials => [.. Runs.Select(run => run.Trial).OfType<ReportedTrial>()];
 
-    /// <summary>Who started its runs.</summary>
+    /// <summary>Who started its runs, or requested its update.</summary>
     public required IReadOnlyList<string> StartedBy { get; init; }
+
+    /// <summary>When its update was requested; null if it is none, or if that is unknown.</summary>
+    public DateTime? Requested { get; init; }
 
     public required IReadOnlyList<RolledPatch> Patches { get; init; }
 
@@ -192,6 +195,15 @@ internal sealed record ReportedRun
 
     public string? Package { get; init; }
 
+    /// <summary>The kernel before its reboot; null if it has not come back from one with the planned kernel.</summary>
+    public string? OldKernel { get; init; }
+
+    /// <summary>The same after it.</summary>
+    public string? NewKernel { get; init; }
+
+    /// <summary>It has taken an update back.</summary>
+    public bool IsUndo { get; init; }
+
     /// <summary>How many packages it has updated; null if it was no update, or has not installed them all.</summary>
     public int? PackageCount { get; init; }
 
@@ -252,6 +264,9 @@ internal sealed record ReportedRun
         Build = run.Summary.Build,
         Kernel = run.Summary.Kernel,
         Package = run.Summary.Package,
+        OldKernel = run.Summary.OldKernel,
+        NewKernel = run.Summary.NewKernel,
+        IsUndo = run.Summary.IsUndo,
         PackageCount = run.Summary.Updated,
         From = run.Summary.From,
         TimesPostponed = run.Summary.TimesPostponed,
