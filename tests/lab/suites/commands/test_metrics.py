@@ -136,6 +136,12 @@ def test_metrics_and_alerts_of_a_rollout_that_halts(rollout, prometheus):
     fired = prometheus.wait("alerts that the rollout is halted", halted, timeout=180)[0]["metric"]
     assert fired["node"] in rollout.token() and fired["severity"] == "critical"
     assert not prometheus.ask('ALERTS{alertname=~"PcmkKpatch(ActionRequired|MetricsStale|WorkerStuck|NodeParked)", alertstate="firing"}')
+    # These nodes have no repository. test_undo.py shows where both values come from.
+    lab.on(2, ["attrd_updater", "--name", "kpatch-security", "--update", "critical=2 important=0 moderate=1 low=0 unrated=0 unlisted="])
+    lab.on(2, ["crm_attribute", "--set-name", "pcmk-kpatch-properties", "--name", "pcmk-kpatch-history-gone", "--id", "pcmk-kpatch-history-gone",
+               "--update", "history v1 node=gone last-update=2026-01-01T00:00:00Z"])
+    rows = [prometheus.wait("one row for the cluster", query) for title, query in dashboard_queries() if title == "Clusters"]
+    assert [(row["metric"], row["value"][1]) for (row,) in rows[2:4]] == [({"name": "lab"}, "2"), ({"name": "lab"}, "0")]
     # Prometheus accepts the query of each panel, and it has a result now or had one during the rollout.
     for title, query in dashboard_queries():
         assert prometheus.ask(query) or prometheus.ask(f"last_over_time(({query})[30m:1s])"), f"{title}: {query}"
