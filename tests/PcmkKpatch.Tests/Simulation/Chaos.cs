@@ -51,11 +51,20 @@ internal sealed class Chaos : IFaults
         }
     }
 
+    /// <summary>The first node that reaches this phase loses its power. For one that is too rare for chance.</summary>
+    public Phase? CutsPowerIn { get; set; }
+
     /// <summary>Adds a kind that was not drawn with the others.</summary>
     public void Add(Incident kind) => _kinds.Add(kind);
 
     public Fault At(World world, PortCall call)
     {
+        if (CutsPowerIn is { } phase && call.Node.Disk.Journal?.Phase == phase)
+        {
+            CutsPowerIn = null;
+            return Fault.PowerOffBefore;
+        }
+
         if (_left == 0 || _kinds.Count == 0 || _random.Next(_oneIn) != 0)
             return Fault.None;
         _left--;
