@@ -7,6 +7,8 @@ internal sealed class SimAdmin(World world)
 {
     private int _rehearsals, _mounts;
 
+    public World World => world;
+
     public SimUpdates Updates { get; } = new(world);
 
     /// <summary>The builds that "release" has quarantined.</summary>
@@ -260,7 +262,8 @@ internal sealed class SimAdmin(World world)
         node.InstallFails = node.NewerKernelPanics = false;
         node.Kernel.ForgetErrorUnderLoad();
         // All nodes should start the same kernel. After a failed reboot, one of them starts its old kernel again.
-        if (world.Nodes.Exists(other => other.Disk.Boot.NextKernel == SimKernel.NewerRelease))
+        if (Updates.Request is not { IsUndo: true }
+            && world.Nodes.Exists(other => other.Disk.Boot.NextKernel == SimKernel.NewerRelease))
             node.Disk.Boot.SetDefault(SimKernel.NewerRelease);
         // What reboot.again asks for.
         if (node.Disk.Journal is null or { Phase: Phase.Acquire } && node.IsRebootDue()

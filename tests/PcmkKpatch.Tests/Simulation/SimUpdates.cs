@@ -4,6 +4,7 @@ namespace PcmkKpatch.Tests.Simulation;
 internal sealed class SimUpdates(World world)
 {
     private int _requests;
+    private string? _lastUpdate;
 
     /// <summary>The request in the largest partition.</summary>
     public UpdateRequest? Request => Largest?.Cib.ParsedUpdate;
@@ -21,15 +22,40 @@ internal sealed class SimUpdates(World world)
     }
 
     /// <summary>pcmk-kpatch update --yes.</summary>
-    public void Place(string kernel = SimKernel.NewerRelease, UpdateKind kind = default) => Write(new UpdateRequest
+    public void Place(string kernel = SimKernel.NewerRelease, UpdateKind kind = default, TimeSpan? after = null)
     {
-        Kind = kind,
-        Id = $"update{++_requests}",
-        Kernel = kernel,
-        Nodes = [.. world.Nodes.Select(node => node.Name)],
-        By = "anna",
-        Since = world.MomentOn(world.Nodes[0]).Wall,
-    });
+        var request = CreateRequest(kernel, kind);
+        _lastUpdate = request.Id;
+        Write(request with { At = request.Since + after });
+    }
+
+    /// <summary>pcmk-kpatch update --undo --yes.</summary>
+    public void Undo(params string[] packages)
+    {
+        var id = _lastUpdate ?? Request!.Id;
+        var token = world.Cluster.TokenNow;
+        var failed = token.State == TokenState.Parked ? token.Node : Blame.FindFailedNode(token);
+        var kernel = world.Nodes[0].Packages.ReadPast(id).FindKernels(packages)?.Former ?? "";
+        Write(CreateRequest(kernel, UpdateKind.Undo) with
+        {
+            Undoes = id,
+            Packages = packages,
+            Failure = failed is null ? null : new(failed, token.Run),
+        });
+    }
+
+    /// <summary>The same, unless the command would refuse. Then it is typed again after a while, that often.</summary>
+    public void UndoIfPossible(int tries)
+    {
+        var token = world.Cluster.TokenNow;
+        var hasUpdate = world.Nodes.Exists(node => node.Packages.Completed?.Id == _lastUpdate);
+        var isWhole = world.Nodes.TrueForAll(node => node.Joined && node.Partition == Largest);
+        var isBusy = token is { State: TokenState.Held } or { State: TokenState.Parked, Use: not TokenUse.Update };
+        if (hasUpdate && isWhole && !isBusy)
+            Undo();
+        else if (tries > 1)
+            world.After(TimeSpan.FromSeconds(7), () => UndoIfPossible(tries - 1));
+    }
 
     /// <summary>All nodes have just noted that they are ready.</summary>
     public void MarkReady() => Write(Request! with { Ready = Request.Nodes });
@@ -64,6 +90,8 @@ internal sealed class SimUpdates(World world)
         var isStale = world.Nodes.Exists(node => node.Disk.Last?.RefusedBy == Catalogue.UpdateChanged.Id);
         if (Request is { Kind: UpdateKind.Approved, IsRefused: true })
             Cancel();
+        else if (Request is { IsUndo: true } undo && (undo.IsRefused || isStale))
+            Undo([.. undo.Packages]);
         else if (Request is { } request && (request.IsRefused || isStale))
             Place(request.AsksForHook ? "" : request.Kernel, request.Kind);
     }
@@ -77,6 +105,16 @@ internal sealed class SimUpdates(World world)
         packages.IsHalfUpdated = packages.IsClusterBlocked = false;
         world.Cluster.Membership.Join(node);
     }
+
+    private UpdateRequest CreateRequest(string kernel, UpdateKind kind) => new()
+    {
+        Kind = kind,
+        Id = $"update{++_requests}",
+        Kernel = kernel,
+        Nodes = [.. world.Nodes.Select(node => node.Name)],
+        By = "anna",
+        Since = world.MomentOn(world.Nodes[0]).Wall,
+    };
 
     private void Write(UpdateRequest? request)
     {

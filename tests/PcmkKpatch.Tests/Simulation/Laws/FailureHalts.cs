@@ -29,7 +29,9 @@ internal sealed class FailureHalts(World world) : Law(world)
             && !node.Kernel.HasInForce(module)
             && !_inForceAtTick.Contains(node))
             Violated($"{node} frees the token, but {module.Name} is not in force");
-        if (to.State is TokenState.Free or TokenState.Halted)
+        // The undo that you request for a parked node is your answer to its failure.
+        var isTakenBack = to.State == TokenState.Held && partition.Cib.ParsedUpdate?.Answers(from) == true;
+        if (to.State is TokenState.Free or TokenState.Halted || isTakenBack)
             _tried.Remove(node);
     }
 }

@@ -53,7 +53,11 @@ internal sealed class NoLessProtected(World world) : Law(world)
             || node.CibOnDisk?.Quarantines.Any(one => one.Build == before.Build) == true;
         // The next run had passed its gate, but not journalled that. The patch that this one had before has crashed.
         isQuarantined |= before.HasNextRun && node.Disk.Fallback?.Patches.Any(one => one.BuildId == crashed) == true;
-        if (hasFailed && !isQuarantined && node.Kernel.View().Patches.Count == 0 && node.Disk.Fallback?.Problem is null)
+        // You have asked for the undo of the update that had brought it, and the node had none before that.
+        var isTakenBack = node.Disk.Journal?.Work is { Update: InstallPackages undo, Patch: null }
+            && undo.LeavingPatch == before.Build;
+        if (hasFailed && !isQuarantined && !isTakenBack
+            && node.Kernel.View().Patches.Count == 0 && node.Disk.Fallback?.Problem is null)
             Violated($"{node} had {before.Name} before its run failed, and boots without any patch");
         World.Laws.Mark(node.Kernel.HasInForce(before.Name) ? "booted with its former patch" : "booted after a run");
     }

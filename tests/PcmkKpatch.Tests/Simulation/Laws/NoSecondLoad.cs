@@ -43,6 +43,13 @@ internal sealed class NoSecondLoad(World world) : Law(world)
 
     public override void OnProbation(SimNode node, TimeSpan until) => _until[node] = until;
 
+    // The orderly reboot of an undo ends the probation, as yours does.
+    public override void Rebooting(SimNode node)
+    {
+        if (node.Disk is { Journal.Work.IsUndo: true, Probation: null })
+            _onProbation.Remove(node);
+    }
+
     public override void PoweredOff(SimNode node)
     {
         // The patch was replaced since the run was released. The same as below.

@@ -49,7 +49,10 @@ internal sealed class OneNodeAtATime(World world) : Law(world)
         var chooses = from.State == TokenState.Free && to is { State: TokenState.Free, Next: not null }
             && node.Disk.Journal?.Phase == Phase.Acquire;
         halts |= from.State == TokenState.Free && node.Disk.Journal?.Phase == Phase.Acquire && IsLost(to, partition);
-        if (!takes && !leaves && !parksAgain && !halts && !reboots && !renews && !chooses)
+        // Law 11. You have requested an undo for this very halt.
+        var resumes = from.State == TokenState.Halted && to == Token.Free
+            && partition.Cib.ParsedUpdate is { IsAgreed: true, IsUndo: true } undo && undo.Failure?.Run == from.Run;
+        if (!takes && !leaves && !parksAgain && !halts && !reboots && !renews && !chooses && !resumes)
             Violated($"{node} in run {run} changes the token from '{from}' to '{to}'");
         if (leaves && to.State != TokenState.Parked)
             _changing.Remove(node);

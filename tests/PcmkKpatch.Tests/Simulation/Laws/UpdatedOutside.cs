@@ -46,6 +46,8 @@ internal sealed class UpdatedOutside(World world) : Law(world)
     {
         // A node withdraws the request for an approved file that is outdated.
         var isWithdrawn = to is null && from is { Kind: UpdateKind.Approved } and ({ IsRefused: true } or { Done: [] });
+        // And any other one, when you have named such a file.
+        isWithdrawn |= to is null && from is { Kind: UpdateKind.All, Digest: "" } && node.Wanted?.Approved is not null;
         if (isWithdrawn || to?.Done.Contains(node.Name) == false
             || (!from.AsksForHook && node.Packages.Prepared[from.Id].Changes.Count == 0))
             return;

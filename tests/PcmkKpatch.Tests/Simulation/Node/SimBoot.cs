@@ -85,6 +85,9 @@ internal sealed class SimBoot
         Modules.RemoveAll(m => builds.Contains(m.BuildId));
     }
 
+    /// <summary>Its package is gone, so its file is deleted instead of being restored.</summary>
+    public void ForgetBuild(string build) => _quarantined.RemoveAll(m => m.BuildId == build);
+
     public void RestoreBuilds(IReadOnlyCollection<string> except)
     {
         foreach (var module in _quarantined.Where(m => !except.Contains(m.BuildId)).ToList())

@@ -133,6 +133,15 @@ internal sealed class SimDisk
         Damaged = damaged;
     }
 
+    /// <summary>Of several runs in a row that were postponed, only the last one is kept.</summary>
+    public void KeepEnded(Run run)
+    {
+        Last = run;
+        if (History is [var last, ..] && (last.Id == run.Id || (last.DelaysNextRun && run.DelaysNextRun)))
+            History.RemoveAt(0);
+        History.Insert(0, run);
+    }
+
     public bool HasRehearsed(string id) => Rehearsed.Any(run => run.Rehearsal?.Id == id);
 
     /// <summary>The n-th cumulative patch of a kernel, in a package that is not installed yet.</summary>

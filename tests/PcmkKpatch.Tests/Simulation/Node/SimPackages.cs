@@ -38,10 +38,19 @@ internal sealed class SimPackages(World world, SimNode node)
     /// <summary>The newest version of each package in its repository.</summary>
     public Dictionary<string, string> Offered { get; } = new() { ["app"] = "2", ["lib"] = "2" };
 
+    /// <summary>The names that dnf.conf excludes.</summary>
+    public HashSet<string> Excluded { get; } = [];
+
     /// <summary>The live patch in its repository for the kernel of a request.</summary>
     public PatchModule? OfferedPatch { get; set; }
 
     public Dictionary<string, PreparedUpdate> Prepared { get; } = [];
+
+    /// <summary>What the other nodes have prepared.</summary>
+    public Dictionary<(string Id, string Node), PreparedUpdate> Copies { get; } = [];
+
+    /// <summary>The private attribute with all that it has prepared.</summary>
+    public PreparedUpdate? Record { get; set; }
 
     public bool HasFolder { get; set; }
 
@@ -102,6 +111,9 @@ internal sealed class SimPackages(World world, SimNode node)
     public bool IsInstalling => node.PoweredOn && _running?.Boot == node.BootCount;
 
     public static InstalledPackage Package(string name, string version) => new(name, version, "x86_64");
+
+    public static InstalledPackage PackageOf(PatchModule patch) =>
+        Package(patch.Release == SimKernel.Release ? "kpatch-patch-362" : "kpatch-patch-427", patch.Name[^1..]);
 
     public void Prepare()
     {
@@ -184,8 +196,22 @@ internal sealed class SimPackages(World world, SimNode node)
 
     private InstalledPackage? Find(string name) => Installed.FirstOrDefault(package => package.Name == name);
 
-    private void Download(UpdateRequest request)
+    /// <summary>What this node knows about that update.</summary>
+    public PastUpdate ReadPast(string id)
     {
+        var records = Copies.Where(copy => copy.Key.Id == id).ToDictionary(copy => copy.Key.Node, copy => copy.Value);
+        if (Prepared.TryGetValue(id, out var own))
+            records[node.Name] = own;
+        return new(records, PastUpdate.TakesPatchBack(world.Policy));
+    }
+
+    private IReadOnlyList<PackageChange> ListWayBack(UpdateRequest undo) =>
+        ReadPast(undo.Undoes).Choose(node.Name, undo.Packages, [.. Installed]).Wanted;
+
+    private List<InstalledPackage> ListFiles(UpdateRequest request)
+    {
+        if (request.IsUndo)
+            return [.. ListWayBack(request).Select(back => back.New).OfType<InstalledPackage>()];
         var newer = Offered.Where(offer => Find(offer.Key) is { } old
             && string.CompareOrdinal(offer.Value, old.Version) > 0);
         var approved = node.Candidates.Kept.Find(kept => kept.Id == request.Digest)?.Approval;
@@ -194,12 +220,31 @@ internal sealed class SimPackages(World world, SimNode node)
         if (request.Kernel != node.Kernel.Running)
             files.Add(Package("kernel", request.Kernel));
         if (OfferedPatch is { } patch)
-            files.Add(Package("kpatch-patch", patch.Name));
-        Downloaded = [.. files.Except(Installed)];
-        var hasPatch = Downloaded.Any(file => file.Name == "kpatch-patch");
-        var prepared = new PreparedUpdate(request.Id) { InForce = node.Kernel.View().InForce };
+            files.Add(PackageOf(patch));
+        return files.FindAll(file => !Excluded.Contains(file.Name));
+    }
+
+    private void Download(UpdateRequest request)
+    {
+        Downloaded = [.. ListFiles(request).Except(Installed)];
+        var patch = Downloaded.FirstOrDefault(file => InstalledPackage.IsLivePatch(file.Name)) switch
+        {
+            null => null,
+            var former when request.IsUndo => SimDisk.Packaged(int.Parse(former.Version)),
+            _ => OfferedPatch,
+        };
+        var wayBack = request.IsUndo ? ListWayBack(request) : [];
+        var isPatchLeaving = wayBack.Any(back => InstalledPackage.IsLivePatch(back.Name));
+        var prepared = new PreparedUpdate(request.Id)
+        {
+            IsUndo = request.IsUndo,
+            Running = node.Kernel.Running,
+            Kernel = request.Kernel.Length > 0 ? request.Kernel : node.Kernel.Running,
+            InForce = node.Kernel.View().InForce,
+            LeavingPatch = isPatchLeaving ? Prepared[request.Undoes].Patch!.BuildId : null,
+        };
         Prepared[request.Id] = Obstacle is null
-            ? prepared with { Changes = Test(), Patch = hasPatch ? OfferedPatch : null }
+            ? prepared with { Changes = [.. Test(), .. wayBack.Where(back => back.To is null)], Patch = patch }
             : prepared with { Problem = Obstacle };
     }
 
@@ -209,7 +254,7 @@ internal sealed class SimPackages(World world, SimNode node)
         Installed.UnionWith(files);
         if (files.Find(file => file.Name == "kernel") is { } kernel)
             node.Disk.Boot.SetDefault(kernel.Version);
-        if (update.Patch is { } patch && files.Exists(file => file.Name == "kpatch-patch"))
+        if (update.Patch is { } patch && files.Exists(file => InstalledPackage.IsLivePatch(file.Name)))
         {
             if (patch.Release == SimKernel.Release)
                 node.Disk.Installed = patch with { Package = null };
@@ -229,7 +274,11 @@ internal sealed class SimPackages(World world, SimNode node)
                 old.Name != "kernel" && files.Exists(file => file.Name == old.Name && file != old));
         }
 
-        if (update.Changes.All(change => Installed.Contains(change.New!) && !Installed.Contains(change.Old!)))
+        Installed.ExceptWith(update.ListRemoved());
+        node.Disk.Boot.ForgetBuild(update.LeavingPatch ?? "");
+        if (update is { LeavingPatch: not null, Patch: null })
+            node.Disk.Installed = null;
+        if (update.ListArriving().All(Installed.Contains) && !update.Changes.Any(one => Installed.Contains(one.Old!)))
             (IsHalfUpdated, Completed) = (false, (update.Id, node.BootCount));
         node.HasOldPacemaker = node.HasOldPacemaker && !Installed.Contains(Package("pacemaker", "2"));
         if (outcome == TransactionOutcome.PostFails)

@@ -13,9 +13,19 @@ internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
     string IUpdates.ReadList(string name) => Call("Updates.ReadList", () =>
         node.Partition?.Members.Find(member => member.Name == name)?.Packages.List ?? "");
 
-    void IUpdates.PublishList(string text) => Call("Updates.PublishList", () => Packages.List = node.Partition is null
-        ? throw new ToolFailedException("attrd_updater", 102, "no cluster on this node")
-        : text);
+    PreparedUpdate? IUpdates.ReadRecord(string name) => Call("Updates.ReadRecord", () =>
+        node.Partition?.Members.Find(member => member.Name == name)?.Packages is { List.Length: > 0 } other
+            ? other.Record
+            : null);
+
+    void IUpdates.Publish(PreparedUpdate? prepared) => Call("Updates.Publish", () =>
+    {
+        if (node.Partition is null)
+            throw new ToolFailedException("attrd_updater", 102, "no cluster on this node");
+        (Packages.Record, Packages.List) = (prepared, prepared is null ? "" : UpdateList.Text(prepared));
+    });
+
+    void IUpdates.Announce(Notice notice, Policy policy) => node.Worker.Notices.Add(notice);
 
     bool IUpdater.HasDownloads() => Packages.HasFolder;
 
@@ -25,6 +35,12 @@ internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
 
     PreparedUpdate? IUpdater.ReadPrepared(string id) =>
         Call("Updater.ReadPrepared", () => Packages.Prepared.GetValueOrDefault(id));
+
+    void IUpdater.WritePrepared(PreparedUpdate prepared) =>
+        Call("Updater.WritePrepared", () => Packages.Prepared[prepared.Id] = prepared);
+
+    void IUpdater.KeepCopy(string name, PreparedUpdate prepared) =>
+        Call("Updater.KeepCopy", () => Packages.Copies[(prepared.Id, name)] = prepared);
 
     void IUpdater.DeleteDownloads() => Call("Updater.DeleteDownloads", Packages.DeleteDownloads);
 

@@ -243,11 +243,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
         world.Laws.Closing(node, run);
         if (run is { Rehearsal: null })
         {
-            node.Disk.Last = run;
-            // Of several runs in a row that were postponed, only the last one is kept.
-            if (node.Disk.History is [var last, ..] && (last.Id == run.Id || (last.DelaysNextRun && run.DelaysNextRun)))
-                node.Disk.History.RemoveAt(0);
-            node.Disk.History.Insert(0, run);
+            node.Disk.KeepEnded(run);
         }
         else if (run is not null && RehearsalNotes.IsCompleted(run))
         {
@@ -258,6 +254,8 @@ internal sealed partial class SimPorts(World world, SimNode node)
         node.Disk.JournalCapacity = 0;
         node.Disk.Damaged = false;
     });
+
+    void IJournal.Keep(Run ended) => Call("Journal.Keep", () => node.Disk.KeepEnded(ended));
 
     Run? IJournal.ReadLast() => Call("Journal.ReadLast", () => node.Disk.Last);
 

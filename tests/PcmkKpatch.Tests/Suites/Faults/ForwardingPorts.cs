@@ -150,6 +150,8 @@ internal class ForwardingJournal(IJournal inner) : IJournal
 {
     public virtual JournalEntry Read() => inner.Read();
 
+    public virtual void Keep(Run ended) => inner.Keep(ended);
+
     public virtual void Write(Run run) => inner.Write(run);
 
     public virtual void Close(Run? run) => inner.Close(run);

@@ -65,6 +65,8 @@ internal static class RandomWorld
             world.Admin.RequireTicket("vip");
         if (more.Next(2) == 0)
             world.Nodes.ForEach(node => DrawFormerPatch(node, more));
+        if (seed % 3 == 1)
+            ((Chaos)world.Faults).CutsPowerIn = Phase.Join;
         if (seed % 5 == 0)
             world.Nodes.ForEach(node => (node.Disk.Boot.ServiceInstalled, node.Disk.Boot.Enabled) = (false, false));
         if (more.Next(4) == 0 && world.Nodes.Count < 32)
@@ -83,7 +85,7 @@ internal static class RandomWorld
         world, node => node.Kernel.HasInForce(SimDisk.Patch(1).Name), ((string[])["db", "vip", "app"])[random.Next(3)],
         random.Next(2) == 0 ? Harm.Die : Harm.Warn, random.Seconds(0, 2 * world.Policy.Soak.TotalSeconds)).Begin();
 
-    // An administrator requests an update, and may withdraw it.
+    // An administrator requests an update, and may withdraw it or take it back.
     private static void DrawUpdate(World world, Random random)
     {
         var hasNewKernel = random.Next(3) != 0 || world.Nodes[0].Disk.Boot.DefaultKernel == SimKernel.NewerRelease;
@@ -101,6 +103,8 @@ internal static class RandomWorld
             world.Admin.Updates.Place(hasNewKernel ? SimKernel.NewerRelease : SimKernel.Release);
         if (random.Next(6) == 0)
             world.After(random.Seconds(1, 60), world.Admin.Updates.Cancel);
+        if (world.Admin.Updates.Request is { AsksForHook: false } && random.Next(3) == 0)
+            world.After(TimeSpan.FromSeconds(20), () => world.Admin.Updates.UndoIfPossible(tries: 20));
     }
 
     // The node has an earlier patch in force. The package of the next one has removed its file.

@@ -80,6 +80,10 @@ public sealed class SingleFaultTests
     public void any_fault_at_any_port_call_of_an_update([Values] TransactionOutcome outcome) =>
         Sweep(2, LoadOutcome.Accept, s_allFaults, prepare: node => node.Packages.NextOutcome = outcome, begin: Update);
 
+    [Test]
+    public void any_fault_at_any_port_call_of_an_undo([Values(2, 3)] int nodes, [Values] bool hasFailed) =>
+        Sweep(nodes, LoadOutcome.Accept, s_allFaults, begin: admin => UndoTests.Request(admin, hasFailed));
+
     [TestCase(LoadOutcome.Accept)]
     [TestCase(LoadOutcome.WarnInSoak)]
     [TestCase(LoadOutcome.PanicInLoad)]
@@ -220,10 +224,16 @@ public sealed class SingleFaultTests
         var world = new World(options);
         world.Nodes.ForEach(node => node.NextLoad = outcome);
         world.Nodes.ForEach(node => prepare?.Invoke(node));
+        // The calls of what only leads to the request do not fail.
+        world.Faults = new NoFaults();
         begin?.Invoke(world.Admin);
+        (world.Faults, world.PortCalls) = (options.Faults, 0);
+        var isUndo = world.Admin.Updates.Request is { IsUndo: true };
         Ending.Require(world);
         var calls = world.PortCalls;
         Ending.RequirePatchedWithHelp(world);
+        if (isUndo)
+            UndoTests.ExpectOldVersions(world);
         count.Add(world);
         return calls;
     }
