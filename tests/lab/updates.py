@@ -85,6 +85,11 @@ class Updates:
         print(result.stdout, result.stderr)
         return result
 
+    def ask(self, *options: str, index: int = 1) -> dict:
+        """The same with --json. The exit code is among the members."""
+        result = self.request("--json", *options, index=index)
+        return {**json.loads(result.stdout), "exit_code": result.exit_code}
+
     def repair(self, index: int) -> None:
         """In the background, because the reboot would end the command."""
         self.lab.on(index, "systemd-run --collect pcmk-kpatch update --repair")
