@@ -43,7 +43,7 @@ class BadChanges(Updates):
     """The nodes have the package app, and write their notices to a file."""
 
     def define(self, **parameters: str) -> None:
-        self.rollout.use(soak=SOAK, notify="/usr/local/sbin/notify", **parameters)
+        self.rollout.use(**{"soak": SOAK, "notify": "/usr/local/sbin/notify", **parameters})
 
     def place(self, **nodes: int) -> None:
         """The services stay there without a constraint, because they are sticky."""
@@ -60,18 +60,25 @@ class BadChanges(Updates):
 
     def bad_patch(self, harm: str):
         name = f"kpatch_5_14_0_362_8_1_1_{self.rollout.next_number() + 1}"
-        self._arm(STRIKES.replace("HARM", harm), f"grep -qsx 1 /sys/kernel/livepatch/{name}/enabled")
+        self.arm(STRIKES.replace("HARM", harm), f"grep -qsx 1 /sys/kernel/livepatch/{name}/enabled")
         assert self.install_patch().name == name
 
     def bad_update(self, version: int, script: str) -> None:
-        self._arm(script, f"[ -d /usr/share/lab/app-{version}-1 ]")
+        self.arm(script, f"[ -d /usr/share/lab/app-{version}-1 ]")
         self.offer(app=version)
         assert self.request("--yes", index=self.rollout.nodes[-1]).ok
 
-    def _arm(self, script: str, condition: str) -> None:
+    def arm(self, script: str, condition: str) -> None:
         for index in self.rollout.nodes:
             self.lab.on(index, "cat >/usr/local/sbin/bad-change && chmod 755 /usr/local/sbin/bad-change && rm -f /var/log/harm && "
                         "systemctl enable --now bad-change", stdin=script.replace("CONDITION", condition))
+
+    def paste_to_do(self, index: int) -> str:
+        """Types the command at the end of To do at a terminal, and answers its question."""
+        command = self.status(index)["what_to_do"].rpartition(": ")[2]
+        shown = self.lab.on(index, ["script", "--quiet", "--return", "--command", command, "/dev/null"], stdin="y\n", timeout=600).stdout
+        print(shown)
+        return " ".join(shown.split())
 
     def harmed(self) -> list:
         return [index for index in self.rollout.nodes if (self.lab.disk(index) / "var/log/harm").exists()]

@@ -1,5 +1,6 @@
 """Three nodes, each with a service of its own. The change only harms the service of the last one."""
 
+import json
 import time
 
 import pytest
@@ -21,7 +22,7 @@ def changes(three):
     three.heal()
 
 
-def test_an_update_that_kills_the_database_never_reaches_its_last_node(changes):
+def test_an_update_that_kills_the_database_never_reaches_its_last_node_and_is_taken_back(changes):
     began = time.time()
     changes.bad_update(2, STRIKES.replace("HARM", DIE))
 
@@ -33,10 +34,17 @@ def test_an_update_that_kills_the_database_never_reaches_its_last_node(changes):
     assert status.exit_code == 2 and status.stdout.split("\n")[0].split() == ["Services", "all", "run"]
     summary = changes.status(3)["summary"]
     assert "db" in summary and "mail" not in summary and "patch" not in summary
-    assert changes.status(3)["what_to_do"].endswith(": pcmk-kpatch update --cancel")
+    assert changes.status(3)["what_to_do"].endswith(": pcmk-kpatch update --undo")
     approve = changes.lab.on(3, ["pcmk-kpatch", "approve"], check=False)
     assert approve.exit_code == 2 and approve.stdout == ""
     assert not any("rollout-finished" in changes.notices(index) for index in (1, 2, 3))
+
+    changes.paste_to_do(3)
+
+    changes.wait_done()
+    assert changes.versions("app") == ["1"] * 3 and changes.fenced(began) == [] and changes.status(1)["services"]["all_run"]
+    undo = json.loads(changes.lab.on(3, ["pcmk-kpatch", "report", "--json"]).stdout)["rollouts"][0]
+    assert [run["node"] for run in undo["runs"]] == [f"node{parked}", f"node{3 - parked}"]
 
 
 @pytest.mark.qualify

@@ -32,7 +32,7 @@ def test_the_database_leaves_the_node_on_which_the_update_harms_it(changes, vers
     assert [changes.runs_on(name) for name in ("db", "mail", "site")] == [2, 2, 2] and changes.versions("app") == [str(version), "1"]
     for index in (1, 2):
         status = changes.status(index)
-        assert status["services"]["all_run"] and status["what_to_do"].endswith(": pcmk-kpatch update --cancel")
+        assert status["services"]["all_run"] and status["what_to_do"].endswith(": pcmk-kpatch update --undo")
         assert re.search(r"\bdb\b", status["summary"]) and not re.search("mail|site|patch", status["summary"])
     assert changes.text(2).exit_code == 2
 

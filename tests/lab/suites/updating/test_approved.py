@@ -5,6 +5,7 @@ from datetime import datetime, timedelta, timezone
 
 import pytest
 
+from advisories import advisory
 from clusters import PARAMETERS, brought_up
 from rollout import Rollout
 from updates import SignedRepository, Updates, release_of
@@ -23,7 +24,7 @@ def repository():
 
 def prepared(lab, repository, *more: str) -> Updates:
     updates = Updates(Rollout(lab), repository)
-    updates.prepare(*(repository.program(name, 1) for name in ("app", "lib", *more)))
+    updates.prepare(*(repository.program(name, 1) for name in ("app", "lib", "held", *more)))
     return updates
 
 
@@ -51,7 +52,8 @@ def files(repository):
         rollout = updates.rollout
         rollout.define(**SETTINGS)
         first, package = repository.patch(NEW)
-        repository.add(*repository.kernel(NEW), package, repository.program("app", 2, more="Requires: extra"), repository.program("extra", 1))
+        repository.add(*repository.kernel(NEW), package, repository.program("app", 2, more="Requires: extra"), repository.program("extra", 1),
+                       repository.program("held", 2))
         updates.publish()
         assert updates.request("--yes").ok
         updates.wait_done()
@@ -69,9 +71,11 @@ def files(repository):
 
 @pytest.fixture(scope="module")
 def production(repository, files):
-    """Its repository has moved on, and it has a package that the test cluster lacks."""
+    """Its repository has moved on, it has a package that the test cluster lacks, and it excludes another one."""
     with brought_up(nodes=2) as lab:
         updates = prepared(lab, repository, "own")
+        for index in (1, 2):
+            lab.on(index, "sed -i '/^.main.$/a excludepkgs=held' /etc/dnf/dnf.conf")
         repository.add(*repository.kernel("362.18.1"), repository.patch(NEW, 4)[1])
         updates.offer(app=3, lib=3, extra=3, own=3)
         yield updates
@@ -118,6 +122,23 @@ def test_production_gets_exactly_what_was_tested(files, production):
     assert production.kernels() == [release_of(NEW)] * 2 and lab.fences() == []
     notes = json.loads(lab.on(1, ["pcmk-kpatch", "plan", "--json"], check=False).stdout)["notes"]
     assert [note.split(": ")[1] for note in notes if note.startswith("not tested")] == ["own"]
+    assert production.versions("held") == ["1", "1"]
+    lab.wait_until("status names what is kept back", lambda: "hides held 2-1" in (production.status(1)["approved"] or ""))
+
+
+def test_a_package_that_only_production_has_gets_its_security_fix(production):
+    repository = production.repository
+    repository.advisories += [advisory(f"RHSA-{name}", "Critical", ["CVE-2024-1001"], repository.folder.glob(f"{name}-3-*")) for name in ("own", "app")]
+    repository.add()
+    production.publish()
+    production.lab.on(1, "dnf makecache --refresh && pcmk-kpatch self-check", timeout=300)
+    to_do = production.lab.wait_until("it is a To do", lambda: production.status(2)["what_to_do"])
+    assert to_do.endswith(": pcmk-kpatch update --security")
+
+    assert production.request("--security", "--yes").ok
+
+    production.wait_done()
+    assert [production.versions(name) for name in ("app", "own")] == [["2"] * 2, ["3"] * 2] and production.kernels() == [release_of(NEW)] * 2
 
 
 def test_the_next_file_ripens_and_the_patch_that_crashed_is_never_loaded(files, production):
@@ -134,6 +155,18 @@ def test_the_next_file_ripens_and_the_patch_that_crashed_is_never_loaded(files, 
     lab.on(2, ["pcmk-kpatch", "expedite"])
     rollout.wait_done(400)
     assert production.boots() == boots and files["bad"].name not in rollout.journal(1) + rollout.journal(2)
+
+
+def test_a_file_that_needs_an_update_is_shown_before_it_is_expedited(files, production):
+    lab = production.lab
+    give(lab, files["fixed"].replace("package lib 1-1", "package lib 3-1"))
+    lab.wait_until("status says what it has", lambda: "lacks lib 3-1" in (production.status(1)["approved"] or ""))
+
+    result = lab.on(1, ["pcmk-kpatch", "expedite"], check=False, timeout=300)
+
+    shown = " ".join(result.stdout.split())
+    assert result.exit_code == 1 and "lib 1-1 -> 3-1" in shown and "Skipped held 2-1" in shown and "--yes" in result.stderr
+    assert production.ask()["issues"][0]["id"] == "schedule.min-age" and not production.is_requested()
 
 
 def test_without_a_file_the_newest_patch_ripens(production):

@@ -99,7 +99,9 @@ def test_a_request_that_you_withdraw_leaves_nothing(updates):
     lab = updates.lab
     lab.on(1, ["pcmk-kpatch", "hold", "--all"])
     assert updates.request("--yes").ok
-    assert updates.request("--yes", index=2).exit_code == 1
+    request = updates.status(1)["update"]
+    assert updates.request("--yes", index=2).ok and updates.request("--security", "--yes", index=2).exit_code == 1
+    assert updates.status(1)["update"] == request
     assert 'pcmk_kpatch_update_pending 1' in lab.on(1, ["pcmk-kpatch", "metrics"]).stdout
 
     assert updates.request("--cancel", index=2).ok
