@@ -57,8 +57,11 @@ internal sealed class FollowingChecks(NodePorts ports, Policy policy)
     public Issue? FindDifference(Selection selection, Approval current, ClusterView view)
     {
         var (own, all) = (DescribeFiles(selection), Candidates.ReadDigests());
-        List<string> others =
-            [.. FindParticipants(view).Where(node => node != view.LocalNode && all.GetValueOrDefault(node) != own)];
+        // A reboot deletes what a node has published, and it only says it again for a file that is new to it. So once
+        // the nodes have agreed on this file, silence is no difference.
+        bool Differs(string node) => all.GetValueOrDefault(node, "") is var theirs && theirs != own
+            && (theirs.Length > 0 || selection.IsOpen);
+        List<string> others = [.. FindParticipants(view).Where(node => node != view.LocalNode && Differs(node))];
         if (others.Count == 0)
             return null;
         var isNew = selection.Kept.All(kept => kept.Id != current.Digest || Candidates.Now - kept.Seen < s_timeToCopy);

@@ -261,6 +261,20 @@ public sealed class ApprovedTests
         Assert.That(story.B.Kernel.View().InForce, Is.EqualTo("none"));
     }
 
+    [Test]
+    public void a_node_gets_its_patch_again_although_the_others_have_been_silent_since_their_restart()
+    {
+        var story = new Story(s_following with { Persist = Persist.No });
+        Give(story, File(story, patch: 1));
+        story.UntilAllPatched().World.Run(s_some);
+        story.World.Nodes.ForEach(node => node.Candidates.Digests = ("", 0));
+
+        story.A.Reboot();
+
+        story.World.Run(s_age);
+        Assert.That(InForce(story), Is.All.EqualTo(SimDisk.Patch(1).Name));
+    }
+
     private static Approval Rejecting(Story story) =>
         File(story, patch: null) with { Rejected = [ToApproved(SimDisk.Patch(1))] };
 
