@@ -59,7 +59,10 @@ internal sealed class ParameterReader(Func<string, string?> value)
         var (longest, most) = (TimeSpan.FromDays(mostDays), mostDays == 1 ? "24h" : $"{mostDays}d");
         var text = ValueOf(parameter);
         var read = Durations.Read(text, out var problem);
-        if (read is { } time && time.TotalSeconds >= leastSeconds && time <= longest)
+        // Pacemaker reads a number as seconds. But nobody counts a wait of days in seconds.
+        if (mostDays > 1 && read > TimeSpan.Zero && text.Trim() is var number && double.TryParse(number, out _))
+            problem = $"it can mean {number}s or {number}d";
+        else if (read is { } time && time.TotalSeconds >= leastSeconds && time <= longest)
         {
             Plain[parameter.Name] = Durations.IsPlain(text) ? text : Durations.Write(time);
             return time;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace PcmkKpatch.Core.Schedule;
@@ -14,6 +13,7 @@ public sealed partial class TypedTime
     private const int LongestText = 200;
 
     private static readonly TimeSpan s_century = TimeSpan.FromDays(36525);
+    private static readonly DateTimeOffset s_anyDay = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly DateTimeOffset _now;
     private readonly TimeZoneInfo _zone;
@@ -55,6 +55,31 @@ public sealed partial class TypedTime
     public static DateTimeOffset? Read(string text, DateTimeOffset now, TimeZoneInfo zone, out string? error) =>
         new TypedTime(now, zone, 1).Read(text, out error);
 
+    /// <summary>
+    /// Reads a moment from a file, which must mean the same on each node and each day. A date alone begins at midnight,
+    /// UTC.
+    /// </summary>
+    public static DateTimeOffset? Fixed(string text, out string? error)
+    {
+        var moment = Read(text, s_anyDay, TimeZoneInfo.Utc, out error);
+        var elsewhere = Read(text, s_anyDay, CreateZone(TimeSpan.FromHours(1)), out _);
+        var lacksZone = moment != elsewhere && (text.Contains(':', StringComparison.Ordinal) || moment?.Hour != 0);
+        var why = moment switch
+        {
+            null => error!.Split("; write for example")[0],
+            { Year: >= 3000 } => $"{AdminText.Quote(text)} is too far away",
+            _ when moment != Read(text, s_anyDay.AddYears(1), TimeZoneInfo.Utc, out _) =>
+                $"{AdminText.Quote(text)} means another time on each day",
+            _ when lacksZone => $"{AdminText.Quote(text)} can mean UTC or local time",
+            _ => null,
+        };
+        error = why is null ? null : $"write a time such as 2027-01-31T22:15:00Z: {why}";
+        return why is null ? moment!.Value.ToUniversalTime() : null;
+    }
+
+    private static TimeZoneInfo CreateZone(TimeSpan offset) =>
+        TimeZoneInfo.CreateCustomTimeZone("offset", offset, null, null);
+
     // The end is shown to the minute. The hold must not expire before the minute that is shown.
     private static DateTimeOffset RoundUp(DateTimeOffset moment)
     {
@@ -72,7 +97,8 @@ public sealed partial class TypedTime
             "NOW" => _now,
             "EPOCH" => DateTimeOffset.UnixEpoch,
             ['@', .. var seconds] => Add(DateTimeOffset.UnixEpoch, 1, seconds),
-            _ when IsDate(clean) => ReadTimestamp(clean),
+            _ when clean.Contains(':', StringComparison.Ordinal) => ReadTimestamp(clean),
+            _ when Number().IsMatch(clean) => ReadNumber(clean),
             _ => ReadDuration(clean) ?? ReadTimestamp(clean),
         };
         var cause = _problem ?? $"{AdminText.Quote(text)} is not a valid time";
@@ -80,11 +106,15 @@ public sealed partial class TypedTime
         return moment;
     }
 
-    // These are also durations. 20300301 is a date and 20300230 a wrong one, but 20736000 are 240 days.
-    private bool IsDate(string text) => text.Contains(':', StringComparison.Ordinal)
-        || (text is ['2', '0', _, _, _, _, _, _] && int.TryParse(text, CultureInfo.InvariantCulture, out var number)
-            && (Dates.Read(text, out _) is not null
-                || (number % 60 != 0 && Math.Abs((number / 10_000) - _now.Year) <= MostYears)));
+    // Only a date is clear, such as 20300301.
+    private DateTimeOffset? ReadNumber(string text)
+    {
+        if (text is ['2', '0', _, _, _, _, _, _])
+            return ReadTimestamp(text);
+        var other = ClockTimes.Read(text) is { } time ? $"the time {ClockTimes.Write(time)}" : $"{text}min";
+        _problem = $"{AdminText.Quote(text)} is ambiguous: it can mean {text}s or {other}";
+        return null;
+    }
 
     private DateTimeOffset? ReadDuration(string text)
     {
@@ -163,11 +193,11 @@ public sealed partial class TypedTime
 
     private TimeZoneInfo? FindZone(string name)
     {
-        static TimeZoneInfo Fixed(TimeSpan offset) => TimeZoneInfo.CreateCustomTimeZone("offset", offset, null, null);
         if (Offset().Match(name) is { Success: true } parts)
         {
             var offset = ClockTimes.Read(parts.Groups["size"].Success ? parts.Groups["size"].Value : "0");
-            return offset is { TotalHours: <= 14 } size ? Fixed(parts.Groups["west"].Success ? -size : size) : null;
+            var isWest = parts.Groups["west"].Success;
+            return offset is { TotalHours: <= 14 } size ? CreateZone(isWest ? -size : size) : null;
         }
 
         // Like systemd, know the abbreviations of this node's zone. CEST is summer time on any day.
@@ -175,7 +205,7 @@ public sealed partial class TypedTime
         var isWinter = name.Equals(_zone.StandardName, StringComparison.OrdinalIgnoreCase);
         var offsets = Enumerable.Range(0, 12).Select(_now.AddMonths)
             .Where(moment => _zone.IsDaylightSavingTime(moment) ? isSummer : isWinter).Select(_zone.GetUtcOffset);
-        return offsets.Select(Fixed).FirstOrDefault() ?? TimeZones.Find(name);
+        return offsets.Select(CreateZone).FirstOrDefault() ?? TimeZones.Find(name);
     }
 
     [GeneratedRegex(
@@ -196,6 +226,9 @@ public sealed partial class TypedTime
         @"^(?:Z|(?:UTC|GMT)?(?:(?:\+|(?<west>-))(?<size>[0-9]{1,2}(?::[0-9]{2})?|[0-9]{4}))?)$",
         RegexOptions.IgnoreCase)]
     private static partial Regex Offset();
+
+    [GeneratedRegex(@"^[0-9]+(?:\.[0-9]+)?$")]
+    private static partial Regex Number();
 
     [GeneratedRegex("^[0-9]+ ?(?!jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]", RegexOptions.IgnoreCase)]
     private static partial Regex LikeDuration();

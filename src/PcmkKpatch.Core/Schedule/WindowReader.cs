@@ -37,6 +37,12 @@ internal sealed partial class WindowReader
         var ranges = TimeRange().Matches(part);
         if (ranges.Count == 0)
             return ReadWholeDays(part);
+        if (ranges.FirstOrDefault(range => MayBeDays(range, ranges)) is { } numbers)
+        {
+            return $"{AdminText.Quote(numbers.Value)} is ambiguous: it can mean days or times. Name the days, and "
+                + "write each time with a colon";
+        }
+
         if (_onlyDays is not null)
             return $"{AdminText.Quote(_onlyDays)} is ambiguous: it can mean whole days, or the time that follows";
         var after = part[(ranges[^1].Index + ranges[^1].Length)..].Trim(' ', ',');
@@ -73,6 +79,19 @@ internal sealed partial class WindowReader
         }
 
         return null;
+    }
+
+    // 1-7 is also the first week of a month, and 1-5 Monday to Friday. Beside a range with a colon, any numbers are.
+    private static bool MayBeDays(Match range, MatchCollection all)
+    {
+        static bool IsOnlyNumbers(Match one) =>
+            $"{one.Groups["start"]}{one.Groups["end"]}".All(sign => sign == '.' || char.IsAsciiDigit(sign));
+        var (from, until) = (range.Groups["start"].Value, range.Groups["end"].Value);
+        if (!IsOnlyNumbers(range))
+            return false;
+        if (from.Length <= 2 && until.Length <= 2)
+            return all.Count > 1 || string.CompareOrdinal(from.PadLeft(2, '0'), until.PadLeft(2, '0')) < 0;
+        return !all.All(IsOnlyNumbers);
     }
 
     private string? ReadWholeDays(string part)

@@ -53,7 +53,7 @@ public sealed class SpellingTests
     [TestCase("window", "22:00-04:00; 12:00-13:00", "daily 22:00-04:00; daily 12:00-13:00")]
     [TestCase("window", "22:00-04:00 on weekdays", "Mon..Fri 22:00-04:00")]
     [TestCase("window", "Fri 22:00-04:00; Sat,Sun", "Fri 22:00-04:00; Sat,Sun 00:00-24:00")]
-    [TestCase("window", "Sat 1:00-3:00, 22:00-23:00, Sun 1-2", "Sat 01:00-03:00; Sat 22:00-23:00; Sun 01:00-02:00")]
+    [TestCase("window", "Sat 1:00-3:00, 22:00-23:00, Sun 1am-2am", "Sat 01:00-03:00; Sat 22:00-23:00; Sun 01:00-02:00")]
     [TestCase("window", "Sat 22:00-04:00\r\nSun\t22:00-04:00", "Sat 22:00-04:00; Sun 22:00-04:00")]
     [TestCase("window", "Sat 22:00 - Sun 04:00", "Sat 22:00-04:00")]
     [TestCase("window", "Fri 22:00-Mon 04:00", "Fri 22:00-24:00; Sat,Sun 00:00-24:00; Mon 00:00-04:00")]
@@ -86,10 +86,18 @@ public sealed class SpellingTests
     public void what_an_older_release_has_accepted_is_still_read(string name, string value) =>
         Assert.That(With(name, value), Is.Not.Null);
 
+    [TestCase("7")]
+    [TestCase(" 1.5")]
+    public void a_number_alone_is_no_minimum_age(string number)
+    {
+        Assert.That(Parameters.Parse(name => name == "min_age" ? number : null, out var errors), Is.Null);
+        Assert.That(errors.Single(), Does.Contain($"{number.Trim()}s or {number.Trim()}d"));
+    }
+
     [Test]
     public void the_worker_can_read_a_list_whose_plain_form_is_too_long()
     {
-        var typed = string.Join('\n', Enumerable.Repeat("Sa 1-2", 500));
+        var typed = string.Join('\n', Enumerable.Repeat("Sa 22-2", 500));
 
         var stored = Parameters.Text(name => name == "window" ? typed : null);
 
