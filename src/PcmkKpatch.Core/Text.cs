@@ -59,37 +59,14 @@ internal static class AdminText
 {
     /// <summary>
     /// The text with single spaces between its words, and with hyphens for the dashes that a word processor writes.
+    /// Web pages and files that were joined have spaces without a width.
     /// </summary>
-    public static string Normalize(string text) =>
-        string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
-            .Replace('\u2011', '-').Replace('\u2013', '-').Replace('\u2014', '-').Replace('\u2212', '-');
-
-    /// <summary>Checks a file of lines of words. A # starts a comment. The first line names the format.</summary>
-    /// <param name="text">The file's content.</param>
-    /// <param name="head">The required first line.</param>
-    /// <param name="check">Takes the words of one line. Returns what is wrong with them, or null.</param>
-    /// <returns>What is wrong in which line; null if the file is valid.</returns>
-    public static string? CheckTable(string text, string head, Func<string[], string?> check)
+    public static string Normalize(string text)
     {
-        var number = 0;
-        var hasHead = false;
-        foreach (var line in text.ReplaceLineEndings("\n").Split('\n'))
-        {
-            number++;
-            var words = line.Split('#')[0].Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-            if (words.Length == 0)
-                continue;
-            string? problem = null;
-            if (hasHead)
-                problem = check(words);
-            else if (string.Join(' ', words) != head)
-                problem = $"this version does not know the file's format; the first line must be: {head}";
-            if (problem is not null)
-                return $"line {number}: {problem}";
-            hasHead = true;
-        }
-
-        return hasHead ? null : $"it is empty; the first line must be: {head}";
+        var visible = text.Replace('\ufeff', ' ').Replace('\u200b', ' ');
+        return string.Join(' ', visible.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+            .Replace('\u2010', '-').Replace('\u2011', '-').Replace('\u2012', '-').Replace('\u2013', '-')
+            .Replace('\u2014', '-').Replace('\u2212', '-');
     }
 
     /// <summary>A part of the text, quoted for an error message.</summary>

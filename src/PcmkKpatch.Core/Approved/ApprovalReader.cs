@@ -8,34 +8,35 @@ public sealed class ApprovalReader
 {
     private const string Kinds = "cluster, since, kernel, patch, rejected, package or end";
 
+    private readonly string? _running;
     private readonly Dictionary<string, string> _seen = [];
+    private readonly HashSet<string> _rejectedBuilds = [];
     private readonly List<ApprovedPatch> _rejected = [];
     private readonly List<InstalledPackage> _packages = [];
     private Approval _approval = new() { Since = default, Kernel = "" };
 
-    private ApprovalReader()
-    {
-    }
+    private ApprovalReader(string? running) => _running = running;
 
+    /// <param name="text">The file's content.</param>
+    /// <param name="running">The kernel of the node that is to follow it. Null for a file that we wrote.</param>
     /// <returns>The file, or what is wrong in which line.</returns>
-    public static Fact<Approval> Read(string text)
+    public static Fact<Approval> Read(string text, string? running = null) =>
+        Fact.Try(() => new ApprovalReader(running).ReadRows(text));
+
+    private Approval ReadRows(string text)
     {
-        var (reader, number, last) = (new ApprovalReader(), 0, 1);
-        foreach (var line in text.AsSpan().EnumerateLines())
+        var last = 1;
+        foreach (var row in Rows.Read(text))
         {
-            number++;
-            var words = line.ToString().Split('#')[0].Replace('\ufeff', ' ')
-                .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-            if (words.Length == 0)
-                continue;
-            last = number;
-            if (reader.Add(words[0].ToLowerInvariant(), words[1..]) is { } problem)
-                return Fact.Unknown<Approval>($"line {number}: {problem}");
+            last = row.Line;
+            var words = string.Join(' ', row.Cells).Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            if (words is [var kind, .. var values] && Add(kind.ToLowerInvariant(), values) is { } problem)
+                throw Rows.Refuse(last, problem);
         }
 
-        return reader.FindMissing() is { } missing
-            ? Fact.Unknown<Approval>($"line {last}: {missing}")
-            : Fact.Known(reader._approval with { Rejected = reader._rejected, Packages = reader._packages });
+        return FindMissing() is { } missing
+            ? throw Rows.Refuse(last, missing)
+            : _approval with { Rejected = _rejected, Packages = _packages };
     }
 
     private string? FindMissing()
@@ -70,7 +71,7 @@ public sealed class ApprovalReader
     }
 
     private string? FindContradiction() =>
-        _approval.Patch is { } patch && _rejected.Exists(bad => bad.Build == patch.Build)
+        _approval.Patch is { } patch && _rejectedBuilds.Contains(patch.Build)
             ? $"{patch.Name} is both approved and rejected"
             : null;
 
@@ -81,22 +82,27 @@ public sealed class ApprovalReader
             case ("cluster", _):
                 _approval = _approval with { Cluster = PlainText.Clean(string.Join(' ', words), 60) };
                 return null;
-            case ("since", _) when ReadMoment(words) is { Year: < 9000 } since:
-                _approval = _approval with { Since = since };
-                return null;
-            case ("kernel", [var release]) when KernelRelease.IsPlain(release):
-                _approval = _approval with { Kernel = release };
-                return null;
+            case ("since", _):
+                var since = TypedTime.Fixed(string.Join(' ', words), out var problem);
+                _approval = _approval with { Since = since ?? default };
+                return problem;
+            case ("kernel", [var word]) when KernelNames.Read(word) is { } name:
+                var release = _running is null ? name : KernelNames.Complete(name, _running);
+                _approval = _approval with { Kernel = release ?? "" };
+                return release is not null
+                    ? null
+                    : $"{name} can never match a kernel of this node, which runs {_running}. Write the whole release";
             case ("patch", _) when ReadPatch(words) is { } patch:
                 _approval = _approval with { Patch = patch };
                 return null;
             case ("rejected", _) when ReadPatch(words) is { } patch:
                 _rejected.Add(patch);
+                _rejectedBuilds.Add(patch.Build);
                 return null;
             case ("package", [var name, var version, var architecture]) when words.All(InstalledPackage.IsName):
                 _packages.Add(new(name, version is ['0', ':', .. var rest] ? rest : version, architecture));
                 return null;
-            case ("patch", [var none]) when ListFile.Is(none, "none"):
+            case ("patch", [var none]) when Table.Is(none, "none"):
             case ("end", []):
                 return null;
             default:
@@ -106,17 +112,12 @@ public sealed class ApprovalReader
 
     private static string DescribeForm(string kind) => kind switch
     {
-        "since" => "write a time such as: since 2027-01-31T22:15:00Z",
         "kernel" => "write: kernel RELEASE",
         "patch" => "write: patch NAME BUILD-ID [PACKAGE], or: patch none",
         "rejected" => "write: rejected NAME BUILD-ID",
         "package" => "write: package NAME VERSION ARCHITECTURE",
         _ => $"a line must begin with {Kinds}",
     };
-
-    // A day alone begins at midnight, UTC.
-    private static DateTimeOffset? ReadMoment(string[] words) =>
-        words is [var word] ? CibText.Moment(word) ?? CibText.Moment($"{word}T00:00:00Z") : null;
 
     private static ApprovedPatch? ReadPatch(string[] words) =>
         words is [var name, { Length: >= 8 } build, ..] and { Length: <= 3 }

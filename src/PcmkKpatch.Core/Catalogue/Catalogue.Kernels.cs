@@ -62,5 +62,5 @@ public static partial class Catalogue
         "end-of-life.unused",
         EndOfLife.File + " has dates for {names}, which no node runs",
         "correct or delete these lines; pcmk-kpatch status shows the kernel and patch of each node")
-    { Severity = Severity.Warning };
+    { Severity = Severity.Warning, ShortensLists = true };
 }

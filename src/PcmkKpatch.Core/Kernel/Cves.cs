@@ -100,6 +100,9 @@ public sealed class CveSeverities
     private static readonly Dictionary<string, CveSeverity> s_words =
         Enum.GetValues<CveSeverity>().ToDictionary(severity => severity.Word(), StringComparer.OrdinalIgnoreCase);
 
+    private static readonly Table s_table =
+        new(Head, [Others, .. s_words.Keys], ["CVE", "id", "name"], ["severity", "impact", "rating"]);
+
     private readonly Dictionary<string, CveSeverity> _severities;
 
     private CveSeverities(Dictionary<string, CveSeverity> severities) => _severities = severities;
@@ -111,7 +114,7 @@ public sealed class CveSeverities
     public static CveSeverities? Parse(string text, out string? error)
     {
         var severities = new Dictionary<string, CveSeverity>(StringComparer.Ordinal);
-        error = ListFile.Read(text, Head, IsEntry, words => Add(words, severities));
+        error = s_table.Read(text, cells => Add(cells, severities));
         return error is null ? new CveSeverities(severities) : null;
     }
 
@@ -124,21 +127,26 @@ public sealed class CveSeverities
     /// <summary>The file has a line for this very CVE.</summary>
     public bool Lists(string cve) => _severities.ContainsKey(cve);
 
-    private static bool IsEntry(string[] words) => ListFile.Is(words[0], Others)
-        || (words is [_, .., var severity] && s_words.ContainsKey(severity))
-        || Array.Exists(words, word => word.ToUpperInvariant() is ['C', 'V', 'E', '-', >= '0' and <= '9', ..]);
+    private static bool IsName(string cell) =>
+        Table.Is(cell, Others) || (CveText.FindAll(cell.ToUpperInvariant()) is [var id] && id.Length == cell.Length);
 
-    private static string? Add(string[] words, Dictionary<string, CveSeverity> severities)
+    private static string? Add(string[] cells, Dictionary<string, CveSeverity> severities)
     {
-        // The columns may be swapped. A further one is a remark, unless it could be a second entry.
-        var (first, second) = (words[0].ToUpperInvariant(), words.ElementAtOrDefault(1)?.ToUpperInvariant() ?? "");
+        // Without titles, the two columns may be swapped.
+        var (first, second) = (cells.ElementAtOrDefault(0) ?? "", cells.ElementAtOrDefault(1) ?? "");
         var (name, rating) = s_words.ContainsKey(first) ? (second, first) : (first, second);
-        var isName = name == Others || (CveText.FindAll(name) is [var id] && id == name);
-        var isRemark = words.Length < 3 || !(s_words.ContainsKey(words[2]) || IsEntry([words[2]]));
-        if (!isName || !isRemark || !s_words.TryGetValue(rating, out var severity))
+        if (!IsName(name) || !s_words.TryGetValue(rating, out var severity))
         {
-            return $"{AdminText.Quote(string.Join(' ', words))}: write a CVE or others, then low, moderate, important "
+            return $"{AdminText.Quote(string.Join(' ', cells))}: write a CVE or others, then low, moderate, important "
                 + "or critical: CVE-2025-21756 important";
+        }
+
+        name = name.ToUpperInvariant();
+        var remark = cells.ElementAtOrDefault(2) ?? "";
+        if (IsName(remark) || s_words.GetValueOrDefault(remark, severity) != severity)
+        {
+            return $"it can mean {AdminText.Quote(IsName(remark) ? name : rating)} or {AdminText.Quote(remark)}. Write "
+                + "one entry in each line, and a # before a remark";
         }
 
         return severities.TryAdd(name, severity) || severities[name] == severity

@@ -26,21 +26,29 @@ public enum SupportState
 /// </summary>
 public sealed class SupportTable
 {
-    /// <summary>The first line of the file, after comments.</summary>
+    /// <summary>The line that names the format.</summary>
     public const string Head = "supported-kernels 1";
 
-    private readonly IReadOnlyList<SupportedKernels> _lines;
+    private const string Example = "el9 5.14.0-70.13.1 x86_64,ppc64le - RHEL 9";
 
-    private SupportTable(IReadOnlyList<SupportedKernels> lines) => _lines = lines;
+    private static readonly string[] s_architectures = ["x86_64", "ppc64le", "aarch64", "s390x", "i686", "riscv64"];
+
+    private static readonly Table s_table = new(
+        Head, [], ["distribution", "dist"], ["kernel"], ["architectures", "architecture", "arch"], ["patch"],
+        ["vendor"]);
+
+    private readonly IReadOnlyCollection<SupportedKernels> _lines;
+
+    private SupportTable(IReadOnlyCollection<SupportedKernels> lines) => _lines = lines;
 
     /// <summary>Reads the file.</summary>
     /// <param name="text">The file's content.</param>
     /// <param name="error">What is wrong in which line, and what to write; null if the file is valid.</param>
     public static SupportTable? Parse(string text, out string? error)
     {
-        var lines = new List<SupportedKernels>();
-        error = AdminText.CheckTable(text, Head, words => Add(words, lines));
-        return error is null ? new SupportTable(lines) : null;
+        var lines = new Dictionary<string, SupportedKernels>(StringComparer.Ordinal);
+        error = s_table.Read(text, cells => Add(cells, lines));
+        return error is null ? new SupportTable(lines.Values) : null;
     }
 
     /// <summary>Looks up a kernel release.</summary>
@@ -61,27 +69,27 @@ public sealed class SupportTable
             : new(SupportState.Supported, line.Vendor) { FirstPatch = line.FirstPatch };
     }
 
-    private static string? Add(string[] words, List<SupportedKernels> lines)
+    private static string? Add(string[] cells, Dictionary<string, SupportedKernels> lines)
     {
-        if (words.Length < 5)
-        {
-            return "write distribution, first kernel, architectures separated by commas, first patch or -, and vendor: "
-                + "el9 5.14.0-70.13.1 x86_64 - RHEL 9";
-        }
-
-        var (distribution, version, architectures, firstPatch) = (words[0], words[1], words[2], words[3]);
-        if (KernelRelease.Parse(version) is not { Rest: "" } first)
-            return $"{AdminText.Quote(version)} is not a kernel version; write for example 5.14.0-70.13.1";
-        if (lines.Exists(l => l.Distribution == distribution))
-            return $"{AdminText.Quote(distribution)} appears twice";
-        lines.Add(new(
-            distribution,
-            first,
-            architectures.Split(','),
-            firstPatch == "-" ? null : firstPatch.Replace('-', '_'),
-            string.Join(' ', words[4..])));
-        return null;
+        // The list may be one cell, or several words.
+        var list = cells.Skip(2).Select(cell => Lists.Split(cell.ToLowerInvariant(), Lists.BetweenNames))
+            .TakeWhile(names => names.Count > 0 && names.All(IsArchitecture)).ToList();
+        if (list.Count == 0 && cells.Length > 2)
+            return $"{AdminText.Quote(cells[2])} is not a list of these: {string.Join(", ", s_architectures)}";
+        if (cells.Skip(2 + list.Count).ToArray() is not [var patch, _, ..] rest)
+            return $"write distribution, first kernel, architectures, first patch or -, and vendor: {Example}";
+        if (patch is not ("-" or "") && !(patch.Any(char.IsAsciiDigit) && patch.AsSpan().ContainsAny('_', '-')))
+            return $"{AdminText.Quote(patch)} is no architecture, no module of a patch, and not -; write: {Example}";
+        if (KernelRelease.Parse(KernelNames.Read(cells[1]) ?? "") is not { Rest: "" } first)
+            return $"{AdminText.Quote(cells[1])} is not a kernel version; write for example 5.14.0-70.13.1";
+        var line = new SupportedKernels(
+            cells[0].ToLowerInvariant(), first, [.. list.SelectMany(names => names)],
+            patch is "-" or "" ? null : patch.Replace('-', '_'), string.Join(' ', rest[1..]));
+        return lines.TryAdd(line.Distribution, line) ? null : $"{AdminText.Quote(cells[0])} appears twice";
     }
+
+    // A variant of the kernel follows a plus: x86_64+rt.
+    private static bool IsArchitecture(string name) => s_architectures.Contains(name.Split('+')[0]);
 }
 
 /// <summary>One line of the table: the supported kernels of one distribution.</summary>

@@ -18,6 +18,17 @@ public sealed class CveSeveritiesTests
     [TestCase("CVE-2025-21756, important\r\nCVE-2025-21756: Important\r\n")]
     [TestCase("\ufeffOur list for 2026\r\rCVE;Severity\r\"CVE-2025-21756\";\"important\";;\r;;;\r")]
     [TestCase("cve-severities 1\nCVE\tSeverity\nCVE\u20112025\u201121756\u00a0important")]
+    [TestCase("CVE-2025-21756,important,\"low risk behind the firewall\"")]
+    [TestCase("CVE-2025-1234,low,\"two\nlines, critical\"\nCVE-2025-21756,important")]
+    [TestCase("CVE-2025-1234,low,a 5\" disk\nCVE-2025-21756,important")]
+    [TestCase("CVE,Score,Severity\nCVE-2025-21756,7.8,Important")]
+    [TestCase("CVE Score Severity\nCVE-2025-21756 7.8 Important")]
+    [TestCase("\n\nExported 2026-01-05,,\n,,\nNo.,CVE ID,Ticket,CVE severity\n1,CVE-2025-21756,#12,Important")]
+    [TestCase("sep=;\n# it's, \"ours\n\"CVE-2025-21756\";important # was low; critical\n  # end")]
+    [TestCase("| CVE | Severity |\n|---|---|\n| CVE-2025-21756 | important |")]
+    [TestCase("CVE-2025-1234\t\tlow\n\tCVE-2025-21756 \t important")]
+    [TestCase("CVE-2025-1234,low\nCVE-2025-21756 important because of a, b")]
+    [TestCase("Our list for 2026\nCVE-2025-21756 important the CVE severity")]
     public void an_ordinary_spelling_means_the_same(string text)
     {
         var table = CveSeverities.Parse(text, out var error);
@@ -44,6 +55,32 @@ public sealed class CveSeveritiesTests
     {
         Assert.That(CveSeverities.Parse($"cve-severities 1\n{lines}\n", out var error), Is.Null);
         Assert.That(error, Does.StartWith($"line {lines.Split('\n').Length + 1}: "));
+    }
+
+    [TestCase("2030-1111 high\nCVE-2025-21756 low", "line 1: \"2030-1111 high\"")]
+    [TestCase("CVE20301111,high\nCVE-2025-21756,low", "line 1: ")]
+    [TestCase("other low\nCVE-2025-21756 low", "line 1: ")]
+    [TestCase("CVE-2025-21756,low,critical", "line 1: it can mean \"low\" or \"critical\"")]
+    [TestCase("CVE,Our severity,Their severity", "line 1: the column \"severity\" can be \"Our severity\" or \"Their")]
+    [TestCase("# a\nCVE-2025-1234,low,\"b\r\nc\"\r\n\n#\nCVE-2025-21756,high", "line 6: ")]
+    [TestCase("CVE-2025-1234,low\nCVE-2025-1235,low,\"open\nCVE-2025-21756,critical\n", "line 2: a quote is not")]
+    [TestCase("CVE-2025-1234,low,\"open\nCVE-2025-21756,critical,\"shut\"\n", "line 1: a quote is not closed")]
+    public void nothing_is_skipped_or_guessed(string text, string why)
+    {
+        Assert.That(CveSeverities.Parse(text, out var error), Is.Null);
+        Assert.That(error, Does.StartWith(why));
+    }
+
+    [TestCase(" ", 9_000)]
+    [TestCase(",", 9_000)]
+    [TestCase(",", 1_000_000)]
+    public void a_row_beyond_the_limit_is_refused(string separator, int length)
+    {
+        var text = $"others low\nothers low {new string('x', length)}".Replace(" ", separator);
+
+        _ = CveSeverities.Parse(text, out var error);
+
+        Assert.That(error, Does.StartWith("line 2: the row is longer than 8000 characters"));
     }
 
     private static CveSeverities Parse(string lines)

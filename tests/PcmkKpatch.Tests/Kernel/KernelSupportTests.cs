@@ -36,6 +36,17 @@ public sealed class KernelSupportTests
         Assert.That(support.Why, Is.Not.Empty);
     }
 
+    [TestCase("EL9 5.14.0-70 PPC64LE,X86_64 - RHEL 9")]
+    [TestCase("el9 5.14.0-70 \"x86_64\" - RHEL 9")]
+    [TestCase("el9 5.14.0-70 ppc64le, x86_64 - RHEL 9")]
+    [TestCase("el9 5.14.0-70 ppc64le x86_64 - RHEL 9")]
+    [TestCase("supported-kernels,1,,,\nel9,5.14.0-70,\"ppc64le, x86_64\",-,RHEL 9")]
+    [TestCase("Distribution,First kernel,Architectures,First patch,Vendor\nel9,5.14.0-70,ppc64le,x86_64,-,RHEL 9")]
+    [TestCase("Vendor;Distribution;Kernel;Patch;Arch\nRHEL 9;el9;5.14.0-70;;ppc64le,x86_64")]
+    public void an_ordinary_spelling_means_the_same(string table) => Assert.That(
+        Read(table).Find("5.14.0-362.8.1.el9_3.x86_64"),
+        Is.EqualTo(new KernelSupport(SupportState.Supported, "RHEL 9")));
+
     [Test]
     public void the_source_of_the_support_is_named()
     {
@@ -51,16 +62,18 @@ public sealed class KernelSupportTests
             Is.EqualTo(new KernelSupport(SupportState.Supported, "RHEL 10")));
     }
 
-    [TestCase("", "it is empty; the first line must be: supported-kernels 1")]
+    [TestCase("", "it is empty")]
     [TestCase(
         "supported-kernels 2\nel9 …\n",
-        "line 1: this version does not know the file's format; the first line must be: supported-kernels 1")]
+        "line 1: this version does not know the file's format; it knows: supported-kernels 1")]
     [TestCase("supported-kernels 1\nel9 5.14.0-70 x86_64 -\n", "line 2: write distribution, first kernel")]
     [TestCase(
         "supported-kernels 1\nel9 5.14.0-70.el9 x86_64 - RHEL\n",
         "line 2: \"5.14.0-70.el9\" is not a kernel version; write for example 5.14.0-70.13.1")]
     [TestCase("supported-kernels 1\nel9 newest x86_64 - RHEL\n", "line 2: \"newest\" is not a kernel version")]
     [TestCase("supported-kernels 1\nel9 1 x86_64 - RHEL\nel9 2 x86_64 - RHEL\n", "line 3: \"el9\" appears twice")]
+    [TestCase("el9 5.14.0-70 amd64 - RHEL", "line 1: \"amd64\" is not a list of these: x86_64")]
+    [TestCase("el9 5.14.0-70 x86_64, ppc64el - RHEL", "line 1: \"ppc64el\" is no architecture")]
     public void a_malformed_table_is_rejected_completely(string text, string why)
     {
         Assert.That(SupportTable.Parse(text, out var error), Is.Null);

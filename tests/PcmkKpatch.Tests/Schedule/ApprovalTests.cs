@@ -37,8 +37,34 @@ public sealed class ApprovalTests
     [TestCase("package lib 2-1", "package lib 0:2-1")]
     [TestCase("cluster", "package lib 2-1 x86_64\ncluster")]
     [TestCase("end\n", "end")]
-    public void other_spellings_are_the_same_file(string old, string now) =>
-        Assert.That(ApprovalReader.Read(Sample.Replace(old, now)).OrNull()?.Digest, Is.EqualTo(s_sample.Digest));
+    [TestCase(" ", ";")]
+    [TestCase("2027-01-31T22:15:00Z", "2027-01-31 22:15:00 UTC")]
+    [TestCase("2027-01-31T22:15:00Z", "2027-01-31T23:15:00+01:00")]
+    [TestCase("2027-01-31T22:15:00Z", "Sun Jan 31 22:15:00 UTC 2027")]
+    [TestCase($"kernel {Kernel}", "kernel 5.14.0-427.13.1.el9_4")]
+    [TestCase($"kernel {Kernel}", "kernel kernel-core-5.14.0-427.13.1")]
+    public void other_spellings_are_the_same_file(string old, string now) => Assert.That(
+        ApprovalReader.Read(Sample.Replace(old, now), Kernel).OrNull()?.Digest, Is.EqualTo(s_sample.Digest));
+
+    [TestCase("5.14.0-503.11.1.el9_5", Kernel, "5.14.0-503.11.1.el9_5.x86_64")]
+    [TestCase("5.14.0-503.11.1.EL9_5.X86_64", Kernel, "5.14.0-503.11.1.el9_5.x86_64")]
+    [TestCase("5.14.0-503.11.1.el9_5", $"{Kernel}+rt", "5.14.0-503.11.1.el9_5.x86_64+rt")]
+    [TestCase("6.1.0-51-amd64", "6.1.0-50-amd64", "6.1.0-51-amd64")]
+    [TestCase("5.14.0-503.11.1", Kernel, null)]
+    [TestCase("5.14.0-503.11.1.el9_5.ppc64le", Kernel, null)]
+    [TestCase("6.1.0-51-amd64", Kernel, null)]
+    public void another_kernel_is_completed_or_reported(string written, string running, string? kernel)
+    {
+        var read = ApprovalReader.Read(Sample.Replace($"kernel {Kernel}", $"kernel {written}"), running);
+
+        Assert.That(read.OrNull()?.Kernel, Is.EqualTo(kernel));
+        Assert.That(read.Unknown, kernel is null ? Does.StartWith($"line 4: {written} can never match") : Is.Null);
+    }
+
+    [Test]
+    public void a_line_beyond_the_limit_is_refused() => Assert.That(
+        ApprovalReader.Read(Sample.Replace("test sap", string.Concat(Enumerable.Repeat("a ", 7_000_000)))).Unknown,
+        Does.StartWith("line 2: the row is longer"));
 
     [Test]
     public void a_file_that_is_cut_off_anywhere_is_refused_with_a_line() => Assert.That(
@@ -47,6 +73,9 @@ public sealed class ApprovalTests
 
     [TestCase("approved 1", "approved 2", "line 1: this version only knows")]
     [TestCase("2027-01-31T22:15:00Z", "yesterday", "line 3: write a time")]
+    [TestCase("2027-01-31T22:15:00Z", "2027-01-31 22:15", "line 3: write a time")]
+    [TestCase("2027-01-31T22:15:00Z", "3 days ago", "line 3: write a time")]
+    [TestCase("2027-01-31T22:15:00Z", "01/02/2027", "line 3: write a time")]
     [TestCase("2027-01-31T22:15:00Z", "9999-12-31", "line 3: write a time")]
     [TestCase($"kernel {Kernel}", "kernel $(reboot)", "line 4: write: kernel")]
     [TestCase($"kernel {Kernel}\n", "", "line 9: no line before the end begins with \"kernel\"")]

@@ -21,7 +21,7 @@ internal sealed class Candidates(string root = Paths.Candidates) : ICandidates
     // It decides what root installs.
     public Fact<Approval> ReadApproved(string path) => RootOnly.Problem(path) is { } problem
         ? Fact.Unknown<Approval>(problem)
-        : ReadFile(path);
+        : ReadFile(path, () => SysFile.Line("/proc/sys/kernel/osrelease"));
 
     public IReadOnlyList<Candidate> ReadKept() =>
         Guard<Candidate[]>(() => Directory.Exists(root) ? [.. Directory.GetDirectories(root).SelectMany(Read)] : []);
@@ -54,9 +54,9 @@ internal sealed class Candidates(string root = Paths.Candidates) : ICandidates
 
     public PatchModule? FindInstalled(string build, string release) => new PatchCopies().FindInstalled(build, release);
 
-    private static Fact<Approval> ReadFile(string path) =>
-        Fact.Try(() => Files.ReadText(path)).IsKnown(out var text, out var why)
-            ? ApprovalReader.Read(text)
+    private static Fact<Approval> ReadFile(string path, Func<string>? readRunning = null) =>
+        Fact.Try(() => (Text: Files.ReadText(path), Running: readRunning?.Invoke())).IsKnown(out var read, out var why)
+            ? ApprovalReader.Read(read.Text, read.Running)
             : Fact.Unknown<Approval>(why);
 
     // A damaged one is seen anew, so it only waits longer.

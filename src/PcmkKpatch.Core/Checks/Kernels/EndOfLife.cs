@@ -16,6 +16,14 @@ public sealed class EndOfLife
 
     private const string Kernel = "kernel";
     private const string Patch = "patch";
+
+    // "Sunday 31 May 2020".
+    private const int MostWordsOfDate = 4;
+
+    private static readonly Table s_table = new(
+        Head, [Kernel, Patch], ["kind", "type"], ["name", "release", "version", "module"],
+        ["end", "ends", "EOL", "until", "last day", "expires"]);
+
     private readonly Dictionary<(string Kind, string Name), DateOnly> _ends;
 
     private EndOfLife(Dictionary<(string Kind, string Name), DateOnly> ends) => _ends = ends;
@@ -27,7 +35,7 @@ public sealed class EndOfLife
     public static EndOfLife? Parse(string text, out string? error)
     {
         var ends = new Dictionary<(string, string), DateOnly>();
-        error = ListFile.Read(text, Head, IsEntry, words => Add(words, ends));
+        error = s_table.Read(text, cells => Add(cells, ends));
         return error is null ? new EndOfLife(ends) : null;
     }
 
@@ -41,7 +49,7 @@ public sealed class EndOfLife
 
     /// <summary>The last day of support for a kernel. Null if the file does not say.</summary>
     public DateOnly? OfKernel(string release) => _ends
-        .Where(line => line.Key.Kind == Kernel && Means(line.Key.Name, release))
+        .Where(line => line.Key.Kind == Kernel && KernelNames.Means(line.Key.Name, release))
         .OrderByDescending(line => line.Key.Name.Length).Select(line => (DateOnly?)line.Value).FirstOrDefault();
 
     /// <summary>The last day of support for a patch. Null if the file does not say.</summary>
@@ -65,18 +73,15 @@ public sealed class EndOfLife
         var kernels = view.Nodes.SelectMany(node => (string[])[
             node[AttributeNames.Kernel], node[AttributeNames.NextKernel]]).Where(name => name.Length > 0).ToList();
         var patches = view.Nodes.SelectMany(node => node[AttributeNames.Patch].Split(' ')).ToList();
-        bool IsUsed((string Kind, string Name) line) =>
-            line.Kind == Kernel ? kernels.Exists(release => Means(line.Name, release)) : patches.Contains(line.Name);
+        bool IsUsed((string Kind, string Name) line) => line.Kind == Kernel
+            ? kernels.Exists(release => KernelNames.Means(line.Name, release))
+            : patches.Contains(line.Name);
         var unused = _ends.Keys.Where(line => !IsUsed(line)).Select(line => line.Name).ToList();
         if (kernels.Count == 0 || unused.Count == 0)
             yield break;
         var severity = unused.Count == _ends.Count ? Severity.Warning : Severity.Note;
         yield return Catalogue.EndOfLifeUnused.With(unused) with { Severity = severity };
     }
-
-    // Vendors leave out the architecture, and sometimes the distribution: 5.14.0-427.13.1.el9_4, 5.14.0-427.13.1.
-    private static bool Means(string name, string release) => release.StartsWith(name, StringComparison.Ordinal)
-        && release.AsSpan(name.Length) is [] or ['.' or '-' or '+', >= 'a' and <= 'z', ..];
 
     private static Issue Report(IssueKind kind, string name, NodeView node, (string Words, bool IsOver) end) =>
         kind.With(name, node.Name, end.Words) with
@@ -95,33 +100,47 @@ public sealed class EndOfLife
         return (isOver ? $"ended on {date}" : $"ends on {date}", isOver);
     }
 
-    private static bool IsEntry(string[] words) => words is [_, _, [>= '0' and <= '9', ..]]
-        || Array.Exists(words, word => word.Contains('-', StringComparison.Ordinal) && word.Count(c => c == '.') > 1)
-        || (KindOf(words[0]) is not null && words is [_, var name, ..] && name.Any(char.IsAsciiDigit));
-
-    private static string? KindOf(string word) => Array.Find([Kernel, Patch], kind => ListFile.Is(word, kind));
-
-    private static string? Add(string[] words, Dictionary<(string, string), DateOnly> ends)
+    private static string? Add(string[] cells, Dictionary<(string, string), DateOnly> ends)
     {
-        if (words is not [var word, var name, _, ..] || KindOf(word) is not { } kind)
+        if (cells is not [var word, [_, ..] name, _, ..] || Names.Find(word, [Kernel, Patch]) is not { } kind)
         {
             return "write kernel or patch, then its release or module, then a date: "
                 + "kernel 5.14.0-70.13.1.el9_0.x86_64 2027-05-31";
         }
 
-        // A further column is a remark.
-        if ((Dates.Read(string.Join(' ', words[2..]), out var problem) ?? Dates.Read(words[2], out _)) is not { } end)
+        if ((kind == Patch ? ModuleOf(name) : KernelNames.Read(name)?.ToLowerInvariant()) is not { } key)
+            return $"{AdminText.Quote(name)} is no kernel. Write its release, as uname -r prints it";
+        if (ReadDate(cells[2..], out var remarks) is not { } end)
+        {
+            _ = Dates.Read(cells[2], out var problem);
             return $"{problem}. Write for example 2027-05-31";
-        var key = (kind, kind == Patch ? ModuleOf(name) : ReleaseOf(name));
-        return ends.TryAdd(key, end) || ends[key] == end ? null : $"{AdminText.Quote(name)} is listed with two dates";
+        }
+
+        var others = remarks.Select((_, at) => ReadDate(remarks[at..], out var _));
+        if (others.FirstOrDefault(date => date is not null && date != end) is { } other)
+        {
+            return $"the end can be {Dates.Write(end)} or {Dates.Write(other)}. Write the titles Kind, Name and End "
+                + "above the columns, or a # before a remark";
+        }
+
+        return ends.TryAdd((kind, key), end) || ends[(kind, key)] == end
+            ? null
+            : $"{AdminText.Quote(name)} is listed with {Dates.Write(ends[(kind, key)])} and with {Dates.Write(end)}";
     }
 
-    // The name of a package or a file means its release: kernel-core-5.14.0-…, vmlinuz-5.14.0-….
-    private static string ReleaseOf(string name) =>
-        Array.Find(["kernel-core-", "kernel-", "vmlinuz-", "linux-image-"], prefix => name.StartsWith(
-            prefix, StringComparison.Ordinal) && KernelRelease.Parse(name[prefix.Length..]) is not null) is { } found
-            ? name[found.Length..]
-            : name;
+    // A typed date may have several words.
+    private static DateOnly? ReadDate(string[] cells, out string[] rest)
+    {
+        for (var count = 1; count <= Math.Min(cells.Length, MostWordsOfDate); count++)
+        {
+            rest = cells[count..];
+            if (Dates.Read(string.Join(' ', cells[..count]), out _) is { } date)
+                return date;
+        }
+
+        rest = [];
+        return null;
+    }
 
     private static string ModuleOf(string name) =>
         PatchPackage.ModuleIn(name.EndsWith(".ko", StringComparison.Ordinal) ? name[..^3] : name);

@@ -52,8 +52,14 @@ public sealed class EndOfLifeTests
     [TestCase("end-of-life 1\nkernel 5.14.0-1\n", "line 2: ")]
     [TestCase("end-of-life 1\nmodule x 2027-05-31\n", "line 2: ")]
     [TestCase("end-of-life 1\n\nkernel 5.14.0-1 01/02/2027\n", "line 3: \"01/02/2027\"")]
-    [TestCase("end-of-life 1\nkernel x 2027-02-30\n", "line 2: \"2027-02-30\"")]
+    [TestCase("end-of-life 1\nkernel 5.14.0-1 2027-02-30\n", "line 2: \"2027-02-30\"")]
     [TestCase("end-of-life 1\npatch a-b 2027-02-03\npatch a_b 2027-02-04\n", "line 3: \"a_b\"")]
+    [TestCase("kernel newest 2027-05-31", "line 1: \"newest\" is no kernel")]
+    [TestCase("kernel,5.14.0-1,2020-04-30,2099-05-31", "line 1: the end can be 2020-04-30 or 2099-05-31")]
+    [TestCase("kernel 5.14.0-1 30 Apr 2020 until 31 May 2099", "line 1: the end can be 2020-04-30 or 2099-05-31")]
+    [TestCase("Kind,Name,Released,End\nkernel,5.14.0-1,2020-04-30", "line 2: ")]
+    [TestCase("Kind Name Released End\nkernel 5.14.0-1 2020-04-30", "line 2: it has 3 values, but there are 4")]
+    [TestCase("Kind,Name,End of support,End of EUS", "line 1: the column \"end\" can be")]
     public void a_malformed_table_is_rejected_completely(string text, string why)
     {
         Assert.That(EndOfLife.Parse(text, out var error), Is.Null);
@@ -67,6 +73,11 @@ public sealed class EndOfLifeTests
     [TestCase("Kind;Name;Last day\r\n\"Kernel\";\"kernel-core-5.14.0-427.13.1.el9_4\";2027-05-31\r\n", true)]
     [TestCase("kernel 5.14.0-427.13.1.el9_4 May 31, 2027", true)]
     [TestCase("kernel,5.14.0-427.13.1.el9_4,2027-05-31,asked the vendor", true)]
+    [TestCase("kernel,5.14.0-427.13.1.el9_4,31 May 2027,old one", true)]
+    [TestCase("kernel /boot/vmlinuz-5.14.0-427.13.1.EL9_4.X86_64 31 May 2027 old one", true)]
+    [TestCase("Kind,Name,Released,End\nkernel,5.14.0-427.13.1.el9_4,2020-04-30,2027-05-31", true)]
+    [TestCase("End date;Release date;Type;Name\n\"May 31, 2027\";2020-04-30;kernel;5.14.0-427.13.1", true)]
+    [TestCase("Kind Name End\nkernel 5.14.0-427.13.1 31 May 2027", true)]
     [TestCase("kernel 5.14.0-427.13 2027-05-31", false)]
     [TestCase("kernel 5.14.0-427.13.1.el9_4.ppc64le 2027-05-31", false)]
     public void a_kernel_is_found_if_its_name_is_clear_and_reported_if_not(string table, bool isFound)
