@@ -120,7 +120,7 @@ internal sealed class PacemakerCluster(Func<string> node, Func<CrmMon>? ask = nu
         if (!output.StartsWith("Multiple attributes match", StringComparison.Ordinal))
             return;
         var matches = string.Join(' ', output.Split([' ', '\t', '\n'], StringSplitOptions.RemoveEmptyEntries));
-        var command = $"crm_attribute --node {node()} --name standby --id ID --delete";
+        var command = $"crm_attribute --node {node().AsWord()} --name standby --id ID --delete";
         throw new ToolFailedException("crm_attribute", null, $"{matches}. None was deleted. Delete one: {command}");
     }
 

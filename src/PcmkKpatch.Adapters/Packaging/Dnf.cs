@@ -51,7 +51,7 @@ internal static class Dnf
     {
         var answer = Tool.TryRun("dnf", arguments, deadline);
         if (answer.ExitCode != 0)
-            throw new ToolFailedException($"dnf {arguments[0]}", answer.ExitCode, FindReason(answer));
+            throw new ToolFailedException("dnf " + arguments[0], answer.ExitCode, FindReason(answer));
     }
 
     private static string FindReason(ToolAnswer answer)

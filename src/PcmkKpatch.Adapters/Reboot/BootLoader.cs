@@ -182,7 +182,7 @@ internal sealed class BootLoader : IBootLoader
         {
             throw new FormatException(
                 $"GRUB cannot read {file}, because it is a link to another file system, and this machine has a BIOS. "
-                    + $"Replace the link with the file: rm {file} && cp {target} {file}");
+                    + $"Replace the link with the file: rm {file.AsWord()} && cp {target.AsWord()} {file.AsWord()}");
         }
     }
 

@@ -131,7 +131,7 @@ internal sealed class BootUnits
         select new BootObstacle(
             Catalogue.RebootClusterBlocked,
             $"{unit.Id} requires {name}, which is {state}",
-            state == "masked" ? $"run: systemctl unmask {name}" : $"see: systemctl status {name}");
+            state == "masked" ? $"run: systemctl unmask {name.AsWord()}" : $"see: systemctl status {name.AsWord()}");
 
     /// <summary>The units that would start what the cluster manages, at once or on demand.</summary>
     public IEnumerable<BootObstacle> CheckManaged(IEnumerable<ManagedItem> managed) =>
@@ -159,8 +159,8 @@ internal sealed class BootUnits
         while (cause is not null && cause["UnitFileState"] != "enabled")
             cause = _possible[cause];
         return cause is null || IsPacemaker(cause) || cause.Id.EndsWith(".target", StringComparison.Ordinal)
-            ? $"see what starts it: systemctl list-dependencies --reverse {unit.Id}"
-            : $"run: systemctl disable {cause.Id}";
+            ? $"see what starts it: systemctl list-dependencies --reverse {unit.Id.AsWord()}"
+            : $"run: systemctl disable {cause.Id.AsWord()}";
     }
 
     private static bool IsPacemaker(UnitProperties unit) => unit.Id == Pacemaker;

@@ -73,7 +73,8 @@ internal static partial class EncryptedDisks
             ? new(
                 Catalogue.RebootPassphrase,
                 $"{disk.Name} is encrypted, and {reason}",
-                $"name its key file in {Crypttab}, or bind it to a TPM or to Tang: clevis luks bind -d {device} …")
+                $"name its key file in {Crypttab}, or bind it to a TPM or to Tang: "
+                    + $"clevis luks bind -d {device.AsWord()} …")
             : null;
     }
 

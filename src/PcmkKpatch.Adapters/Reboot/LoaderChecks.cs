@@ -64,8 +64,8 @@ internal static class LoaderChecks
         foreach (var argument in arguments)
         {
             var (name, value) = argument.Split('=', 2) is [var left, var right] ? (left, right) : (argument, "");
-            var remedy = $"remove it: grubby --update-kernel=ALL --remove-args={argument}. Without grubby: edit "
-                + "/etc/default/grub, and run update-grub";
+            var remedy = $"remove it: grubby --update-kernel=ALL --remove-args={argument.AsWord()}. "
+                + "Without grubby: edit /etc/default/grub, and run update-grub";
             var device = name switch
             {
                 "rd.lvm.lv" => $"/dev/{value}",

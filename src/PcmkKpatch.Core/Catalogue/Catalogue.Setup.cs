@@ -67,7 +67,7 @@ public static partial class Catalogue
         "agent.opt-in",
         "the agent is not started on {nodes}: resources only run on nodes that a constraint allows "
             + "(symmetric-cluster=false)")
-    { Command = "pcs constraint location {clone} prefers {names}", Severity = Severity.Warning };
+    { Command = "pcs constraint location {clone} prefers {nodes}", Severity = Severity.Warning };
 
     public static readonly IssueKind AgentDisabled = new(
         "agent.disabled", "{resource} is disabled, so no run starts")
@@ -84,7 +84,7 @@ public static partial class Catalogue
     public static readonly IssueKind AgentMigrationThreshold = new(
         "agent.migration-threshold",
         "migration-threshold={value} without a failure-timeout: a node on which the agent failed that often "
-            + "is not patched until you run pcs resource cleanup {resource}")
+            + "is not patched until you clean up {resource}")
     { Command = "pcs resource meta {resource} failure-timeout=10min", Severity = Severity.Warning };
 
     public static readonly IssueKind AgentFailureTimeout = new(

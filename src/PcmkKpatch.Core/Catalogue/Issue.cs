@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Serialization;
 
 namespace PcmkKpatch.Core;
@@ -93,27 +94,38 @@ public sealed record IssueKind(string Id, string Why, string Remedy = "")
     public IReadOnlyList<string> Placeholders =>
         [.. (Why + Remedy + Command).Split('{').Skip(1).Select(part => part.Split('}')[0]).Distinct()];
 
-    /// <summary>The issue with its words filled in.</summary>
+    /// <summary>The issue with its words filled in. In a command, each value is quoted for a shell.</summary>
     /// <param name="values">One value for each of <see cref="Placeholders"/>.</param>
     public Issue With(params object[] values)
     {
         var names = Placeholders;
         if (names.Count != values.Length)
             throw new ArgumentException($"{Id} needs {names.Count} values, not {values.Length}", nameof(values));
-        var words = values.Select(Show).ToList();
-        string Fill(string text)
+        var named = names.Zip(values).ToDictionary();
+        string Fill(string text, bool mayHaveCommands)
         {
-            for (var i = 0; i < words.Count; i++)
-                text = text.Replace($"{{{names[i]}}}", words[i], StringComparison.Ordinal);
-            return text;
+            var (filled, parts) = (new StringBuilder(), text.Split('{', '}'));
+            for (var (i, end) = (0, 0); i < parts.Length; end += parts[i++].Length + 1)
+            {
+                if (i % 2 == 0)
+                    filled.Append(parts[i]);
+                else if (mayHaveCommands && ShellText.EndsInCommand(text[..(end - 1)]))
+                    filled.Append(Quote(named[parts[i]]));
+                else
+                    filled.Append(Show(named[parts[i]]));
+            }
+
+            return filled.ToString();
         }
 
-        return new Issue(Id, Fill(Why), Fill(Remedy))
+        return new Issue(Id, Fill(Why, mayHaveCommands: false), Fill(Remedy, mayHaveCommands: true))
         {
-            Command = Command is null ? null : Fill(Command),
+            Command = Command is null ? null : Fill(Command, mayHaveCommands: true),
             Severity = Severity,
         };
     }
+
+    private string Quote(object value) => value is IEnumerable<string> list ? list.AsWords() : Show(value).AsWord();
 
     private string Show(object value) => value switch
     {

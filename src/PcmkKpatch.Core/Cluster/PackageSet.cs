@@ -93,7 +93,7 @@ public sealed record PackageSet(string Manager, string Digest, IReadOnlyList<(st
         var (list, format) = Manager == Dpkg
             ? ("dpkg -l", "awk '/^.i/ {print $2, $3}'")
             : ("rpm -qa", "sort");
-        var first = node is null ? list : $"ssh {node} {list}";
-        return $"diff <({first} | {format}) <(ssh {other} {list} | {format})";
+        string ListOn(string? name) => (name is null ? "" : $"ssh {name.AsWord()} ") + $"{list} | {format}";
+        return "diff " + $"<({ListOn(node)}) <({ListOn(other)})";
     }
 }

@@ -48,8 +48,8 @@ public sealed record OperationDefinition
     {
         (string Name, string Value)[] options =
             [("interval", Interval is "0" or "0s" ? "" : Interval), ("timeout", Timeout), ("on-fail", OnFail)];
-        var set = options.Where(option => option.Value.Length > 0).Select(option => $" {option.Name}={option.Value}");
-        return $"pcs resource update {resource} op {Name}{string.Concat(set)}";
+        var set = options.Where(option => option.Value.Length > 0).Select(option => $"{option.Name}={option.Value}");
+        return $"pcs resource update {resource.AsWord()} op {set.Prepend(Name).AsWords()}";
     }
 }
 

@@ -56,7 +56,7 @@ public sealed class MissingRuns
     /// <summary>What this node does not know about that run; null if its figures are complete.</summary>
     public static UnknownPart? FindIn(PastRun run)
     {
-        var see = $"Run there: pcmk-kpatch report {run.Summary.Id}";
+        var see = $"Run there: pcmk-kpatch report {run.Summary.Id.AsWord()}";
         if (run.Token is not null)
             return new(run.Node, $"the phases and interruptions of {run.Node}, because its run has not ended. {see}");
         return run is { Summary.MayLackResources: true, Away: not null }

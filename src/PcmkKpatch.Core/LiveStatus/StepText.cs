@@ -3,21 +3,13 @@ using System.Text;
 namespace PcmkKpatch.Core.LiveStatus;
 
 /// <summary>
-/// Breaks advice into lines so that its commands can be copied: each has a line of its own, without a full stop. A
-/// command is what follows a colon, or begins the advice, if its first word is a known program.
+/// Breaks advice into lines so that its commands can be copied: each has a line of its own, without a full stop.
+/// <see cref="ShellText"/> says what a command is.
 /// </summary>
 public static class StepText
 {
     private const string Indent = "  ";
     private const string Continued = " \\";
-
-    private static readonly string[] s_programs =
-    [
-        "apt", "cat", "cibadmin", "corosync-qdevice-tool", "corosync-quorumtool", "crm", "crm_attribute", "crm_mon",
-        "crm_node", "crm_resource", "crm_simulate", "df", "diff", "dlm_tool", "dnf", "du", "grub-set-default", "grubby",
-        "journalctl", "kernel-install", "kill", "kpatch", "kpatch-build", "man", "pcmk-kpatch", "pcs", "rm", "rpm",
-        "ssh", "stonith_admin", "systemctl", "systemd-inhibit",
-    ];
 
     /// <summary>The lines. Only a word that is longer than the width makes one wider.</summary>
     public static IReadOnlyList<string> Wrap(string advice, int width)
@@ -28,7 +20,7 @@ public static class StepText
         var depth = 0;
         for (var i = 0; i < words.Count;)
         {
-            var isCommand = s_programs.Contains(words[i].TrimEnd('.', ';', ',', ')'))
+            var isCommand = ShellText.IsProgram(words[i].TrimEnd('.', ';', ',', ')'))
                 && (i == 0 || words[i - 1][^1] == ':');
             var part = words.GetRange(i, isCommand ? CountCommand(words, i) : 1);
             i += part.Count;
@@ -58,7 +50,7 @@ public static class StepText
         {
             var (word, next) = (words[last], words[last + 1]);
             depth += Depth(word);
-            var endsSentence = word[^1] is '.' or ',' || (word[^1] == ';' && !s_programs.Contains(next));
+            var endsSentence = word[^1] is '.' or ',' || (word[^1] == ';' && !ShellText.IsProgram(next));
             if (depth < 0 || (depth == 0 && (endsSentence || next[0] == '(')))
                 break;
         }
@@ -107,7 +99,7 @@ public static class StepText
 
             if (character == quote)
                 quote = null;
-            else if (character is '"' or '\'' && (word.Length == 0 || word[^1] == '='))
+            else if (character is '"' or '\'' && MayOpenQuote(word))
                 quote ??= character;
             word.Append(character);
         }
@@ -117,5 +109,15 @@ public static class StepText
         return words.FindAll(one => one.Length > 0);
     }
 
-    private static int Depth(string word) => word.Count(c => c == '(') - word.Count(c => c == ')');
+    // A quoted name may be part of a word, and goes on after an apostrophe of its own: 'it'\''s'.
+    private static bool MayOpenQuote(StringBuilder word) =>
+        word.Length == 0 || word[^1] is '=' or '/' or '-' or '\'';
+
+    // Parentheses in a quoted name do not count.
+    private static int Depth(string word)
+    {
+        var parts = word.Split('\'');
+        var outside = parts.Length > 2 ? parts[0] + parts[^1] : word;
+        return outside.Count('(') - outside.Count(')');
+    }
 }

@@ -33,7 +33,7 @@ public static class OperatorRules
         { Run: { Phase: Phase.Acquire } waiting } when readToken() is var token && token?.IsHeldOn(node()) != true =>
             new("this node is only waiting for its turn, and nothing was changed. " + (token?.State == TokenState.Parked
                 ? NameHolder(token, waiting.Node)
-                : $"To prevent that its run begins: pcmk-kpatch hold {waiting.Node}")),
+                : $"To prevent that its run begins: pcmk-kpatch hold {waiting.Node.AsWord()}")),
         _ => new(Refusal: null, WritesRequest: true),
     };
 

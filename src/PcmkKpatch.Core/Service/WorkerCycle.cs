@@ -88,7 +88,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
     {
         var node = _process.NameOfNode;
         var whatToDo = $"if {node} is in standby and journalctl -k -b shows no kernel error, return it to service: "
-            + $"pcs node unstandby {node}";
+            + $"pcs node unstandby {node.AsWord()}";
         _notices.RequireAction(Event.ActionRequired, NodeState.JoinRemedy(why, whatToDo));
     }
 

@@ -99,7 +99,8 @@ internal static class CommandLine
             .SelectMany(argument => parsed.GetResult(argument)?.Tokens ?? []).Select(token => token.Value);
         var word = parsed.UnmatchedTokens.Concat(listed.Where(one => one.StartsWith('-'))).FirstOrDefault();
         Terminal.Warn(word is null ? parsed.Errors[0].Message : UnknownWord(command, word));
-        Console.Error.WriteLine($"See: pcmk-kpatch {(command is Subcommand ? $"{command.Name} " : "")}--help");
+        string[] help = command is Subcommand ? [command.Name, "--help"] : ["--help"];
+        Console.Error.WriteLine($"See: pcmk-kpatch {help.AsWords()}");
         return Exit.NotDone;
     }
 

@@ -41,8 +41,9 @@ internal sealed class Subcommand : Command
             Add(option);
         foreach (var argument in symbols.OfType<Argument>())
             Add(argument);
+        static IEnumerable<string> Typed(ParseResult parsed) => parsed.Tokens.Select(token => token.Value);
         SetAction(parsed => NeedsRoot && !Posix.IsRoot
-            ? Terminal.Refuse($"only root can do this. Type: sudo pcmk-kpatch {QuoteWords(parsed)}")
+            ? Terminal.Refuse($"only root can do this. Type: sudo pcmk-kpatch {Typed(parsed).AsWords()}")
             : run(parsed));
     }
 
@@ -119,15 +120,6 @@ internal sealed class Subcommand : Command
         Argument argument => result.GetResult(argument) is { Tokens.Count: > 0 },
         _ => false,
     };
-
-    // What the user typed, as a shell needs it.
-    private static string QuoteWords(ParseResult parsed)
-    {
-        static bool IsPlain(char c) => char.IsAsciiLetterOrDigit(c) || "-_./:=+,@%".Contains(c);
-        static string Quote(string word) =>
-            word.All(IsPlain) ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
-        return string.Join(' ', parsed.Tokens.Select(token => Quote(token.Value)));
-    }
 
     // An option in the place of a value means that the value was forgotten.
     private static void RefuseOptionAsValue(SymbolResult result)

@@ -65,7 +65,7 @@ internal sealed class LowerCaseDrainMode() : JsonStringEnumConverter<DrainMode>(
 /// <summary>error, warning or note.</summary>
 internal sealed class LowerCaseSeverity() : JsonStringEnumConverter<Severity>(JsonNamingPolicy.SnakeCaseLower);
 
-/// <summary>Sentences in a column, broken at 80 characters.</summary>
+/// <summary>Sentences in a column, broken at 80 characters. Commands are broken so that you can paste them.</summary>
 internal static class TerminalText
 {
     private const int Width = 80;
@@ -76,7 +76,9 @@ internal static class TerminalText
     {
         if (sentence is null)
             return;
-        foreach (var line in PlainText.Wrap(PlainText.Clean(sentence, Terminal.LongestLine), Width - indent))
+        var (clean, room) = (PlainText.Clean(sentence, Terminal.LongestLine), Width - indent);
+        var hasCommands = head.Trim() is "To do" or "Type";
+        foreach (var line in hasCommands ? StepText.Wrap(clean, room) : PlainText.Wrap(clean, room))
         {
             text.Write($"{head.PadRight(indent)}{line}\n");
             head = "";

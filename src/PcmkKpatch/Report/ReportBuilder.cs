@@ -46,7 +46,8 @@ internal sealed class ReportBuilder(
         if (runs.Count == 0)
             return null;
         var notes = runs.Where(run => run.Record is null)
-            .Select(run => $"this is a summary; for the whole record, run on {run.Node}: pcmk-kpatch report {id}");
+            .Select(run => $"this is a summary; for the whole record, run on {run.Node}: "
+                + $"pcmk-kpatch report {id.AsWord()}");
         var rollout = new PastRollout(runs);
         var alone = Outline(rollout, [.. runs.Select(MissingRuns.FindIn).OfType<UnknownPart>()]);
         return Report($"the run {id}", [WithCves(rollout, alone)], notes);

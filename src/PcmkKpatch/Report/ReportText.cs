@@ -170,7 +170,7 @@ internal static class ReportWords
     {
         null or 0 => null,
         { } count when run is { Packages: null, IsWhole: false } =>
-            $"{PreparedUpdate.Count(count)}; for the list, run on {run.Node}: pcmk-kpatch report {run.Id}",
+            $"{PreparedUpdate.Count(count)}; for the list, run on {run.Node}: pcmk-kpatch report {run.Id.AsWord()}",
         { } count => PreparedUpdate.Count(count),
     };
 

@@ -52,7 +52,7 @@ internal sealed class VolumeHolders(IReadOnlyList<ManagedItem> items, string hos
         let resource = FindResource(mount, mounted)
             ?? mounted.Find(volume => ManagedStorage.IsWithin(image, volume.Mount.Point))?.Resource
         where resource is not null
-        select new VolumeHolder(resource, $"the mount on {mount.Point}", $"umount {mount.Point}");
+        select new VolumeHolder(resource, $"the mount on {mount.Point}", $"umount {mount.Point.AsWord()}");
 
     private IEnumerable<VolumeHolder> FindNamespaces(
         List<NodeProcess> processes, List<Volume> mounted, List<KernelMount> unmounted)
@@ -109,8 +109,8 @@ internal sealed class VolumeHolders(IReadOnlyList<ManagedItem> items, string hos
     private static VolumeHolder Describe(NodeProcess process, string resource) => process switch
     {
         { Container: var (tool, id) } => new(resource, $"the container {id[..12]}", $"{tool} stop {id[..12]}"),
-        { Service: { } unit, IsOfLogin: false } => new(resource, unit, $"systemctl stop {unit}"),
-        _ => new(resource, $"process {process.Id} ({process.Name})", $"kill {process.Id}"),
+        { Service: { } unit, IsOfLogin: false } => new(resource, unit, $"systemctl stop {unit.AsWord()}"),
+        _ => new(resource, $"process {process.Id} ({process.Name})", $"kill {process.Id:D}"),
     };
 
     private sealed record Volume(string Resource, KernelMount Mount);

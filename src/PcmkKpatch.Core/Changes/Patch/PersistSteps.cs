@@ -23,7 +23,7 @@ internal sealed class PersistSteps(RunContext context) : PhaseSteps(context)
         if (boot.Modules.Except(replaced).FirstOrDefault(path => !MayStay(path)) is { } foreign)
         {
             var reason = $"{module.Name} is in force, but {foreign} would be loaded at boot, too, and may replace it. "
-                + $"To prevent that: kpatch uninstall {Path.GetFileNameWithoutExtension(foreign)}";
+                + $"To prevent that: kpatch uninstall {Path.GetFileNameWithoutExtension(foreign).AsWord()}";
             return Fail(run, Verdict.NotPersisted, reason);
         }
 

@@ -49,7 +49,7 @@ public static class ParkedAdvice
 
     // On another node, the plain command would reboot the one that has the services.
     private static string HowToReboot(string node, ClusterView? view) =>
-        view?.LocalNode == node ? "systemctl reboot" : $"ssh {node} systemctl reboot";
+        view?.LocalNode == node ? "systemctl reboot" : $"ssh {node.AsWord()} systemctl reboot";
 
     // What to do before a reboot. Null if nothing is known to be in its way.
     private static string? FindObstacle(string node, string reason, ClusterView? view)

@@ -81,7 +81,7 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
         Verdict.LoadRefused => $"on {node}, see why the kernel does not have the patch: journalctl -k -b. "
             + ReplacePatch,
         Verdict.Unhealthy or Verdict.TrialFailed or Verdict.ReversalStalled =>
-            $"on {node}, see what went wrong: journalctl -b -p warning{(hasPatch ? $". {ReplacePatch}" : "")}",
+            $"on {node}, see what went wrong: journalctl -b -p warning" + (hasPatch ? $". {ReplacePatch}" : ""),
         Verdict.Stalled => "see which tasks did not leave the old code: pcmk-kpatch report. Stop them, or wait until "
             + "the node is less busy",
         Verdict.NodeDown or Verdict.RebootFailed => $"on {node}, see how its last boot ended: journalctl -k -b -1",

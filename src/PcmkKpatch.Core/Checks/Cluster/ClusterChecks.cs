@@ -38,9 +38,9 @@ public static class ClusterChecks
         if (view.QuorumByMembership)
             return null;
         // "unblock" only works with wait_for_all, which two_node implies.
-        var command = Fact.Try(forecast.Votes).OrNull() is { WaitForAll: false } votes
-            ? $"expected-votes {votes.Total}"
-            : "unblock";
+        string[] command = Fact.Try(forecast.Votes).OrNull() is { WaitForAll: false } votes
+            ? ["expected-votes", $"{votes.Total}"]
+            : ["unblock"];
         var others = view.Nodes.Where(node => node.IsMember && node.Name != view.LocalNode).ToList();
         // The CIB may be older than the loss.
         var lost = others.Exists(node => node.IsLost) ? others.FindAll(node => node.IsLost) : others;

@@ -56,7 +56,7 @@ public static class FencingChecks
         if (candidate is not null && suitable.Count == 0)
         {
             var reason = $"{candidate.Id} does not name its nodes. To name them: "
-                + $"pcs stonith update {candidate.Id} pcmk_host_list=…";
+                + $"pcs stonith update {candidate.Id.AsWord()} pcmk_host_list=…";
             yield return Catalogue.FencingUnknown.With(view.Node, reason);
         }
         else if (view.Watchdog is null)
@@ -80,8 +80,9 @@ public static class FencingChecks
     private static Issue WithCandidate(Issue failed, string device, string node) => failed with
     {
         Why = $"{device} does not name its nodes (pcmk_host_list). Without it, {failed.Why}",
-        Remedy = $"if {device} fences {node}: pcs stonith update {device} pcmk_host_list={node}. Name the nodes of the "
-            + $"other devices, too. Otherwise {failed.Remedy}",
+        Remedy = $"if {device} fences {node}: "
+            + $"pcs stonith update {device.AsWord()} pcmk_host_list={node.AsWord()}. "
+            + $"Name the nodes of the other devices, too. Otherwise {failed.Remedy}",
     };
 
     // A level may name a device that does not exist.

@@ -106,7 +106,7 @@ public static class RebootSafety
         if (!start.EnabledUnits.IsKnown(out var units, out unknown))
             yield return Catalogue.RebootUnknown.With(node, unknown);
         else if (units.Count > 0)
-            yield return Catalogue.RebootUnitEnabled.With(node, string.Join(' ', units));
+            yield return Catalogue.RebootUnitEnabled.With(node, units);
         // If the services do not move back, the lack would only show when the next node is drained.
         if (!start.MissingModules.IsKnown(out var missing, out unknown))
             yield return Catalogue.RebootModulesUnknown.With(node, unknown);

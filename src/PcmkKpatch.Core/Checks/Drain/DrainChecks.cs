@@ -42,7 +42,7 @@ public static class ImpactChecks
         // crm_mon also shows a node that is joining as in standby.
         var areAllInStandby = others.TrueForAll(other => other is { Standby: true, Pending: false });
         if (mustMove && others.Count > 0 && areAllInStandby)
-            yield return Catalogue.FleetStandby.With(string.Join(' ', others.Select(other => other.Name)));
+            yield return Catalogue.FleetStandby.With(others.Select(other => other.Name).ToList());
     }
 
     /// <param name="forecast">The forecast of the standby.</param>

@@ -141,29 +141,31 @@ public static class LockspaceChecks
     {
         if (volumes.Count == 0)
             return Catalogue.DlmUnmanaged.With(use, node, FindRemedy(use));
-        var remedy = $"lvchange --activate n {string.Join(' ', volumes)}{OrCreateResource}";
+        var remedy = $"lvchange --activate n {volumes.AsWords()}{OrCreateResource}";
         return Catalogue.DlmUnmanaged.With($"{use} ({string.Join(", ", volumes)})", node, remedy);
     }
 
     private static string FindRemedy(LockspaceUse use)
     {
         if (use.Mount is { } mount)
-            return $"umount {mount.Point}{OrCreateResource}";
+            return $"umount {mount.Point.AsWord()}{OrCreateResource}";
         if (use.Lockspace == LockspaceView.OfLvmItself)
             return $"lvmlockctl --stop-lockspaces{OrCreateResource}";
         if (use.Lockspace.StartsWith(LockspaceView.OfLvm, StringComparison.Ordinal))
         {
             var group = use.Lockspace[LockspaceView.OfLvm.Length..];
-            return $"vgchange --activate n {group} && vgchange --lockstop {group}{OrCreateResource}";
+            return $"vgchange --activate n {group.AsWord()} && vgchange --lockstop {group.AsWord()}{OrCreateResource}";
         }
 
-        return $"see what uses it: dlm_tool lockdebug {use.Lockspace}. "
+        return $"see what uses it: dlm_tool lockdebug {use.Lockspace.AsWord()}. "
             + "A file system may be mounted in another mount namespace: findmnt --all --task PID";
     }
 
     private static Issue StillInUse(LockspaceUse use)
     {
-        var command = use.Mount is { } mount ? $"umount {mount.Point}" : $"dlm_tool lockdebug {use.Lockspace}";
+        var command = use.Mount is { } mount
+            ? $"umount {mount.Point.AsWord()}"
+            : $"dlm_tool lockdebug {use.Lockspace.AsWord()}";
         return Catalogue.DrainLockspace.With(use, command);
     }
 

@@ -111,7 +111,8 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
             .Where(resource => ReadSapName(resource) is [var sid, ['E', 'R', 'S', ..], ..] && sid == system).ToList();
         if (all.Count == 0)
             return null;
-        var command = all[0].Nodes.Any(IsHere) ? $"pcs resource move {all[0].Group ?? all[0].Id}" : ShowResources;
+        var whole = all[0].Group ?? all[0].Id;
+        var command = all[0].Nodes.Any(IsHere) ? $"pcs resource move {whole.AsWord()}" : ShowResources;
         return CheckErs(server, [.. all.SelectMany(ers => FindReplicas(ers.Id))], command);
     }
 

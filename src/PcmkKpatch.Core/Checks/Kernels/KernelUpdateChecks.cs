@@ -114,7 +114,7 @@ public static class KernelUpdateChecks
         var remedy = startsAgain
             ? $"if you chose {release} for its live patches, ignore this until their support ends. Otherwise first "
                 + "make the newer kernel the default, because the next boot would not start it: "
-                + $"grubby --set-default /boot/vmlinuz-{newest} (without grubby: grub-set-default)"
+                + $"grubby --set-default /boot/vmlinuz-{newest.AsWord()} (without grubby: grub-set-default)"
             : Reboot;
         yield return Catalogue.KernelRebootDue.With(newest, release, remedy);
     }

@@ -111,7 +111,7 @@ public static class AgentChecks
 
         var isOptIn = !CibBoolean.IsTrue(config.Properties.GetValueOrDefault("symmetric-cluster", "true"));
         if (isOptIn && !IsDisabled(agent) && view is not null && FindMissing(view) is { Count: > 0 } missing)
-            yield return Catalogue.AgentOptIn.With(missing, agent.Wrapper, string.Join(' ', missing));
+            yield return Catalogue.AgentOptIn.With(missing, agent.Wrapper);
     }
 
     private static bool IsAbout(KeptAway kept, AgentDefinition agent) =>
@@ -153,8 +153,9 @@ public static class AgentChecks
     private static Meta? FindTrue(AgentDefinition agent, string name) =>
         agent.Meta.TryGetValue(name, out var meta) && CibBoolean.IsTrue(meta.Value) ? meta : null;
 
-    private static string Remove(Meta meta, string name) =>
-        meta.Owner.Length > 0 ? $"pcs resource meta {meta.Owner} {name}=" : $"pcs resource defaults update {name}=";
+    private static string Remove(Meta meta, string name) => meta.Owner.Length > 0
+        ? $"pcs resource meta {meta.Owner.AsWord()} {name.AsWord()}="
+        : $"pcs resource defaults update {name.AsWord()}=";
 }
 
 /// <summary>Are the agent's operations configured as its metadata asks, and does their failure do no harm?</summary>
@@ -195,7 +196,7 @@ internal static class OperationChecks
         var needed = Metadata.Timeout(operation.Name);
         if (operation.Name == Monitor && !agent.Operations.Any(other => other.Name == Monitor))
         {
-            return $"pcs resource op add {agent.Id} monitor "
+            return $"pcs resource op add {agent.Id.AsWord()} monitor "
                 + $"interval={Write(Metadata.Interval)} timeout={Write(needed)}";
         }
 

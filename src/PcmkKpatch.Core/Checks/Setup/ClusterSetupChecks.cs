@@ -99,7 +99,7 @@ public static class ClusterSetupChecks
         if (TimeText.ParseDuration(text, TimeSpan.FromDays(1)) is not { } wait)
             return Catalogue.SbdUnknown.With($"{name}={text} is not a time");
         var needed = Math.Ceiling(2 * watchdog.TotalSeconds).ToString();
-        var command = $"pcs property set {name}={needed}";
+        var command = $"pcs property set {name.AsWord()}={needed.AsWord()}";
         return wait > TimeSpan.Zero && wait < 2 * watchdog
             ? Catalogue.SbdStonithWatchdogTimeout.With(wait, watchdog, command)
             : null;
@@ -240,8 +240,8 @@ public static class FleetSetupChecks
             if (withAgent.Contains(node.Name) || isInRun || isKeptAway)
                 continue;
             var remedy = node.Standby
-                ? $"pcs node unstandby {node.Name}"
-                : $"see why: crm_mon -1rf; then run: pcs resource cleanup {id}";
+                ? $"pcs node unstandby {node.Name.AsWord()}"
+                : $"see why: crm_mon -1rf; then run: pcs resource cleanup {id.AsWord()}";
             yield return Catalogue.NodeWithoutAgent.With(node.Name, remedy) with { Node = node.Name };
         }
     }

@@ -28,17 +28,17 @@ public static class ParameterChecks
     {
         foreach (var (name, value) in agent.Parameters)
         {
-            var remove = $"pcs resource update {agent.Id} {name}=";
+            var remove = $"pcs resource update {agent.Id.AsWord()} {name.AsWord()}=";
             if (s_metaAttributes.Contains(name))
             {
-                var move = $"pcs resource meta {agent.Whole} {name}={Quote(value)} && {remove}";
+                var move = $"pcs resource meta {agent.Whole.AsWord()} {name.AsWord()}={value.AsWord()} && " + remove;
                 yield return Catalogue.AgentMetaMisplaced.With(name, agent.Id, move);
             }
             else if (Parameters.Parse(asked => asked == name ? value : null, out var errors) is null)
             {
                 yield return Catalogue.AgentParameter.With(string.Join("; ", errors), remove);
             }
-            else if (Stored.FormerParameters.Check(name, value, today => remove + Quote(today)) is { } former)
+            else if (Stored.FormerParameters.Check(name, value, today => remove + today.AsWord()) is { } former)
             {
                 yield return former;
             }
@@ -98,8 +98,8 @@ public static class ParameterChecks
             var (nearest, edits) = FindNearest(name);
             // Both in one change: without either name, a run could start in between.
             var isMeant = edits <= MostEdits && !agent.Parameters.ContainsKey(nearest);
-            var corrected = isMeant ? $" {nearest}={Quote(value)}" : "";
-            var command = $"pcs resource update {agent.Id} {Quote(name)}={corrected}";
+            var corrected = isMeant ? $" {nearest}={value.AsWord()}" : "";
+            var command = $"pcs resource update {agent.Id.AsWord()} {name.AsWord()}=" + corrected;
             yield return Catalogue.AgentParameterUnknown.With(agent.Id, name, nearest, command);
         }
     }
@@ -113,8 +113,8 @@ public static class ParameterChecks
             var isOfClone = nearest == "notify" && !meta.Value.StartsWith('/');
             if (edits > 0 || isOfClone || agent.Parameters.GetValueOrDefault(nearest, "") == meta.Value)
                 continue;
-            var command = $"pcs resource update {agent.Id} {nearest}={Quote(meta.Value)} && "
-                + $"pcs resource meta {meta.Owner} {name}=";
+            var command = $"pcs resource update {agent.Id.AsWord()} {nearest.AsWord()}={meta.Value.AsWord()} && "
+                + $"pcs resource meta {meta.Owner.AsWord()} {name.AsWord()}=";
             yield return Catalogue.AgentParameterMisplaced.With(name, meta.Owner, nearest, agent.Id, command);
         }
     }
@@ -133,10 +133,4 @@ public static class ParameterChecks
                 known.Edits > MostEdits && word.Contains(known.Name, StringComparison.OrdinalIgnoreCase))
             .ThenBy(known => known.Edits).First();
     }
-
-    /// <summary>The text as one word for a shell.</summary>
-    internal static string Quote(string text) =>
-        text.All(letter => char.IsAsciiLetterOrDigit(letter) || "_-.,:/=%".Contains(letter, StringComparison.Ordinal))
-            ? text
-            : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }

@@ -109,8 +109,8 @@ internal sealed class KeepOffCommand(ICluster cluster, IHost host)
         Forget(agents);
         DeleteAttributes();
         Terminal.Warn($"the constraint {string.Join(", ", constraints)} keeps the agent off {host.Node} until the "
-            + "package is installed again. If you remove the package from all nodes, type "
-            + $"pcs resource delete {agents[0].Id}");
+            + "package is installed again. If you remove the package from all nodes, type: "
+            + $"pcs resource delete {agents[0].Id.AsWord()}");
         return Exit.NothingToDo;
     }
 
@@ -143,8 +143,9 @@ internal sealed class KeepOffCommand(ICluster cluster, IHost host)
     {
         if (agents.FirstOrDefault(a => a.Wrapping == Wrapping.Group) is { } grouped)
         {
-            return $"{grouped.Id} is in the group {grouped.Wrapper}, which would have to leave this node with it. Type "
-                + $"pcs resource group remove {grouped.Wrapper} {grouped.Id}, then remove the package";
+            return $"{grouped.Id} is in the group {grouped.Wrapper}, which would have to leave this node with it. "
+                + $"Type: pcs resource group remove {grouped.Wrapper.AsWord()} {grouped.Id.AsWord()}, "
+                + "then remove the package";
         }
 
         if (!view.QuorumByCib || !view.QuorumByMembership)

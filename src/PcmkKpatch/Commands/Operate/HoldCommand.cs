@@ -102,7 +102,7 @@ internal sealed class HoldCommand(IHost host)
     }
 
     /// <summary>The command that removes the hold of this node, or that of all nodes.</summary>
-    public static string HowToClear(string? node) => $"pcmk-kpatch hold --clear {node ?? "--all"}";
+    public static string HowToClear(string? node) => $"pcmk-kpatch hold --clear {node?.AsWord() ?? "--all"}";
 
     // The hold in force may be a change freeze. If yours replaced it, you would end the freeze when you clear yours.
     // But you can repeat your own hold, also with another end: a playbook does that on all nodes at once. If there is a

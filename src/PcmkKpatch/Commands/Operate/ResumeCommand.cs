@@ -70,8 +70,8 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
         else if (FindWrongParameter(config) is { } wrong)
             Terminal.Print(NodeState.JoinRemedy($"But no run starts: {wrong.Why}", $"{wrong.Remedy}: {wrong.Command}"));
         // The next node is about to be drained, and a cleanup would delay its services.
-        else if (isHalted)
-            Terminal.Print($"After the rollout, clear old errors: pcs resource cleanup {config.Agents[0].Whole}");
+        else if (isHalted && config.Agents is [var agent, ..])
+            Terminal.Print($"After the rollout, clear old errors: pcs resource cleanup {agent.Whole.AsWord()}");
         return Exit.NothingToDo;
     }
 

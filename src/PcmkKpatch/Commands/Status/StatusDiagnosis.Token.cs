@@ -47,10 +47,11 @@ internal sealed partial class StatusDiagnosis
     }
 
     private static string HowToStart(string node) =>
-        $"switch {node} on. If it runs, start its cluster: pcs cluster start {node}";
+        $"switch {node} on. If it runs, start its cluster: pcs cluster start {node.AsWord()}";
 
     private static string HowToBringBack(string node) =>
-        $"{HowToStart(node)}. Only if it will never come back: pcs cluster node remove {node} --skip-offline --force";
+        $"{HowToStart(node)}. Only if it will never come back: "
+        + $"pcs cluster node remove {node.AsWord()} --skip-offline --force";
 
     private Advice AboutMissingWorker(string node) => Journal == new JournalEntry(null)
         ? new($"{node} has the token but no run", "release the token: pcmk-kpatch abort")
@@ -138,11 +139,12 @@ internal sealed partial class StatusDiagnosis
     {
         null => new(
             $"{name} has the token but is no longer a node of this cluster",
-            $"make sure that it is powered off; then type: pcmk-kpatch release --confirm {name}"),
+            $"make sure that it is powered off; then type: pcmk-kpatch release --confirm {name.AsWord()}"),
         { Pending: true } => AboutJoiningNode(name),
         { Unclean: true } => new(
             $"{name} was lost during patching and is not fenced yet",
-            $"see why: stonith_admin --history {name}. If it is certainly powered off: pcs stonith confirm {name}"),
+            $"see why: stonith_admin --history {name.AsWord()}. "
+                + $"If it is certainly powered off: pcs stonith confirm {name.AsWord()}"),
         _ when token.State == TokenState.Parked => new(
             $"{name} is down. It was parked: {token.Reason}",
             $"if you have rebooted it, wait until it is back. Otherwise {HowToStart(name)}. If {name} will never come "

@@ -51,8 +51,9 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         }
 
         var whatToDo = Token?.IsHeldOn(node) == true
-            ? $"{node} returns by itself, unless its kernel is being changed. If it does not: pcs node unstandby {node}"
-            : $"end the standby: pcs node unstandby {node}";
+            ? $"{node} returns by itself, unless its kernel is being changed. "
+                + $"If it does not: pcs node unstandby {node.AsWord()}"
+            : $"end the standby: pcs node unstandby {node.AsWord()}";
         return new($"{services} is down, and only starts if the standby of {node} ends", whatToDo);
     }
 
@@ -63,8 +64,8 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         var nodes = View.Nodes.Where(node => node.Maintenance).Select(node => node.Name).ToList();
         var resources = outage.Services.Select(one => one.Service.Split(':')[0]).Distinct();
         return nodes.Count > 0
-            ? $"end the maintenance mode: pcs node unmaintenance {string.Join(' ', nodes)}"
-            : $"let the cluster manage it again: pcs resource manage {string.Join(' ', resources)}";
+            ? $"end the maintenance mode: pcs node unmaintenance {nodes.AsWords()}"
+            : $"let the cluster manage it again: pcs resource manage {resources.AsWords()}";
     }
 
     // A change may kill a service long after its trial.
@@ -163,7 +164,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         if (query.Cluster.Holds.FirstOrDefault(stored => stored.Hold.AppliesTo(node.Name)) is { } hold)
             return $"remove the hold: {HoldCommand.HowToClear(hold.Node)}";
         if (node.Standby)
-            return $"end its standby: pcs node unstandby {node.Name}";
+            return $"end its standby: pcs node unstandby {node.Name.AsWord()}";
         return Token is null ? query.Steps.HowToAllow() : null;
     }
 
@@ -191,12 +192,12 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         return stuck switch
         {
             { Process: null } => new(summary, SeeWhy),
-            { State: 'T' or 't' } => new(summary, $"let it continue: kill -CONT {stuck.Process}"),
+            { State: 'T' or 't' } => new(summary, $"let it continue: kill -CONT {stuck.Process:D}"),
             { State: 'D' } => new(
                 $"{summary}; it waits in the kernel",
-                $"see where: cat /proc/{stuck.Process}/stack; if that does not end, bring all other nodes online, then "
-                    + HowToReboot()),
-            _ => new(summary, $"{SeeWhy}; then restart it, so that it repeats this step: kill -KILL {stuck.Process}"),
+                $"see where: cat /proc/{stuck.Process:D}/stack; if that does not end, bring all other nodes online, "
+                    + $"then {HowToReboot()}"),
+            _ => new(summary, $"{SeeWhy}; then restart it, so that it repeats this step: kill -KILL {stuck.Process:D}"),
         };
     }
 
@@ -206,8 +207,9 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         const string Reboot = "reboot the node: systemctl reboot --force";
         return View.Local is { Standby: true }
             ? Reboot
-            : $"put the node in standby: pcs node standby {View.LocalNode}; wait until no resource is active there; "
-                + $"then {Reboot}. When it is back: pcs cluster start --wait; pcs node unstandby {View.LocalNode}";
+            : $"put the node in standby: pcs node standby {View.LocalNode.AsWord()}; "
+                + $"wait until no resource is active there; then {Reboot}. "
+                + $"When it is back: pcs cluster start --wait; pcs node unstandby {View.LocalNode.AsWord()}";
     }
 
     // The other nodes may be fine. This one only sees that it has lost them.
@@ -248,7 +250,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         var isInRun = name != View.LocalNode && NodeState.Parse(node.State).RunPhase is not null;
         return isInRun
             ? new($"{name} is still in its run, although the token was taken away", null)
-            : new($"{name} was left in standby without a run", $"end the standby: pcs node unstandby {name}");
+            : new($"{name} was left in standby without a run", $"end the standby: pcs node unstandby {name.AsWord()}");
     }
 
     private Advice? AboutThisNode()
