@@ -77,9 +77,6 @@ public sealed class ToolFailedException(string command, int? exitCode, string re
     public bool TooSlow { get; init; }
 
     public string Reason { get; } = reason;
-
-    /// <summary>What a tool has printed last, before it was killed.</summary>
-    public string LastLine { get; init; } = "";
 }
 
 /// <summary>What the worker and the agent survive. Anything else is an error in this program.</summary>

@@ -13,8 +13,6 @@ internal static class AdminProgram
     // The kernel reads this much to find the interpreter: BINPRM_BUF_SIZE.
     private const int HeadSize = 256;
 
-    // Both lines must fit into one message.
-    private const int LongestOfTwoLines = 150;
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(60);
 
     /// <summary>Runs a check, for at most a minute. Does not throw.</summary>
@@ -24,7 +22,7 @@ internal static class AdminProgram
     {
         if (RootOnly.Problem(path) is { } problem)
             return $"not run: {problem}";
-        var (failure, line) = Run(path, [], s_deadline, environment, mustEnd);
+        var (failure, line) = ProgramCall.Run(path, [], s_deadline, environment, mustEnd);
         if (failure is null)
             return null;
         _ = ProgramOutputFile.Keep(path, failure, line);
@@ -37,7 +35,7 @@ internal static class AdminProgram
     {
         if (FindWhyNoHook(call.Program) is { } problem)
             return new($"not run: {problem}");
-        var (failure, line) = Run(call.Program, [call.Argument], limit, call.Variables, mustEnd);
+        var (failure, line) = ProgramCall.Run(call.Program, [call.Argument], limit, call.Variables, mustEnd);
         return new(ProgramOutputFile.Keep(call.ToString(), failure, line));
     }
 
@@ -63,7 +61,7 @@ internal static class AdminProgram
             : [];
         // Perl ignores the carriage return after its options.
         if (line.EndsWith('\r') && !(words.Length > 1 && Path.GetFileName(words[0]) == "perl"))
-            return $"{path} has the line endings of Windows (CRLF). Convert it: sed -i 's/\\r$//' {path}";
+            return $"{path} has the line endings of Windows (CRLF). Convert it: sed -i 's/\\r$//' {path.AsWord()}";
         if (words.Length == 0)
             return isForShell ? null : $"{path} does not begin with a line such as #!/bin/sh. Add one";
         return File.Exists(Path.Combine("/", words[0]))
@@ -89,7 +87,7 @@ internal static class AdminProgram
             return FindProblemInScript(path, isForShell);
         return Syscall.statvfs(path, out var mount) == 0 && mount.f_flag.HasFlag(MountFlags.ST_NOEXEC)
             ? $"{path} is on a file system that is mounted with noexec. Move it"
-            : $"{path} is not executable. Run: chmod +x {path}";
+            : $"{path} is not executable. Run: chmod +x {path.AsWord()}";
     }
 
     private static string ReadFirstLine(string path)
@@ -98,29 +96,5 @@ internal static class AdminProgram
         var head = new byte[HeadSize];
         var length = file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
         return Encoding.UTF8.GetString(head, 0, length).Split('\n')[0];
-    }
-
-    private static (string? Failure, string Line) Run(
-        string path, string[] arguments, TimeSpan limit, IReadOnlyDictionary<string, string>? environment,
-        Func<bool>? mustEnd)
-    {
-        try
-        {
-            var answer = Tool.TryRun(path, arguments, limit, environment, mustEnd);
-            return (answer.ExitCode == 0 ? null : $"exit code {answer.ExitCode}", DescribeOutput(answer));
-        }
-        catch (ToolFailedException e)
-        {
-            return (e.Reason, e.LastLine);
-        }
-    }
-
-    // The reason may be on either stream, with a warning or a progress report on the other one.
-    private static string DescribeOutput(ToolAnswer answer)
-    {
-        var (output, errors) = (ToolAnswer.FindLastLine(answer.Output), ToolAnswer.FindLastLine(answer.Errors));
-        return output.Length > 0 && errors.Length > 0
-            ? $"{PlainText.Clean(output, LongestOfTwoLines)} (on standard error: {errors})"
-            : answer.LastLine;
     }
 }

@@ -22,9 +22,7 @@ internal sealed record ToolAnswer(int ExitCode, ArraySegment<byte> Bytes, string
     public string Output => Encoding.UTF8.GetString(Bytes);
 
     /// <summary>The last line that it printed, if possible an error: enough for a message.</summary>
-    public string LastLine => FindLastLine(string.IsNullOrWhiteSpace(Errors) ? Output : Errors);
-
-    public static string FindLastLine(string text) => text.TrimEnd().Split('\n')[^1].Trim();
+    public string LastLine => PrintedText.FindLastLine(string.IsNullOrWhiteSpace(Errors) ? Output : Errors);
 
     /// <summary>Reads its standard output as a stream.</summary>
     public TextReader OpenOutput() =>
@@ -49,8 +47,6 @@ internal static class Tool
     // A killed process is gone within milliseconds, unless it waits inside the kernel, for example for a file system
     // that hangs.
     private static readonly TimeSpan s_untilGone = TimeSpan.FromSeconds(5);
-
-    private static readonly TimeSpan s_betweenQuestions = TimeSpan.FromSeconds(2);
 
     /// <summary>The tool's full path, or null if it is not installed.</summary>
     public static string? Find(string name) =>
@@ -80,32 +76,25 @@ internal static class Tool
         };
 
     /// <summary>Runs a tool and returns its answer, whatever the exit code is.</summary>
-    /// <param name="mustEnd">
-    /// Is asked every two seconds. If it returns true, the tool is killed, and the answer is an exit code of 0.
-    /// </param>
     /// <exception cref="ToolFailedException">It is not installed, too slow, killed, or prints without end.</exception>
     public static ToolAnswer TryRun(
         string name, IReadOnlyList<string> arguments, TimeSpan? deadline = null,
-        IReadOnlyDictionary<string, string>? environment = null, Func<bool>? mustEnd = null)
+        IReadOnlyDictionary<string, string>? environment = null)
     {
         var limit = deadline ?? s_usualDeadline;
         using var clock = new CancellationTokenSource(limit);
         MemoryStream output = new(), errors = new();
         var command = Describe(name, arguments, environment)
             .WithStandardOutputPipe(Bounded(output, clock)).WithStandardErrorPipe(Bounded(errors, clock));
-        ToolAnswer SoFar() => new(0, ReadEnd(output), ReadEnd(errors));
         ToolFailedException Failure(int? exitCode, string why, bool tooSlow = false) =>
-            new(CommandLine(name, arguments), exitCode, why) { TooSlow = tooSlow, LastLine = SoFar().LastLine };
+            new(CommandLine(name, arguments), exitCode, why) { TooSlow = tooSlow };
         try
         {
             Heartbeat.Promise(limit);
             var running = command.ExecuteAsync(clock.Token).Task.WaitAsync(limit + s_untilGone);
-            if (mustEnd is not null && IsEndedEarly(running, mustEnd, clock))
-                return SoFar();
-            var exitCode = running.GetAwaiter().GetResult().ExitCode;
-            // .NET reports a death by signal as 128 + signal. No tool that we use has such exit codes.
-            if (exitCode is > 128 and <= 128 + 64)
-                throw Failure(exitCode, $"killed by signal {exitCode - 128}");
+            var exitCode = running.Await().ExitCode;
+            if (DescribeSignal(exitCode) is { } signal)
+                throw Failure(exitCode, signal);
             return new ToolAnswer(exitCode, Content(output), Encoding.UTF8.GetString(Content(errors)));
         }
         catch (OperationCanceledException) when (output.Length + errors.Length >= MostOutput)
@@ -132,27 +121,16 @@ internal static class Tool
         }
     }
 
-    /// <summary>How every tool is started. Only for this class and <see cref="ToolDialog"/>.</summary>
+    /// <summary>How every tool is started. Only for this class, ToolDialog and ProgramCall.</summary>
     public static Command Describe(
         string name, IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string>? environment = null) =>
         CliWrap.Cli.Wrap(Find(name) ?? throw new ToolFailedException(name, null, "not installed on this node"))
             .WithArguments(arguments).WithValidation(CommandResultValidation.None)
             .WithEnvironmentVariables(ChangesToOurs(environment)).WithWorkingDirectory("/");
 
-    // Kills the tool if it must end, but does not wait for that, because it may hang inside the kernel.
-    private static bool IsEndedEarly(Task running, Func<bool> mustEnd, CancellationTokenSource clock)
-    {
-        while (Task.WaitAny([running], s_betweenQuestions) < 0)
-        {
-            // If the question fails, the tool continues.
-            if (!Fact.IsTrue(mustEnd))
-                continue;
-            clock.Cancel();
-            return true;
-        }
-
-        return false;
-    }
+    /// <summary>.NET and shells report a death by signal as 128 + signal. Null for any other exit code.</summary>
+    public static string? DescribeSignal(int exitCode) =>
+        exitCode is > 128 and <= 128 + 64 ? $"killed by signal {exitCode - 128}" : null;
 
     // CliWrap removes a variable whose value is null.
     private static Dictionary<string, string?> ChangesToOurs(IReadOnlyDictionary<string, string>? more)
@@ -177,14 +155,6 @@ internal static class Tool
         arguments.Select(argument => argument.Contains('\n', StringComparison.Ordinal) ? "…" : argument).Prepend(name));
 
     private static ArraySegment<byte> Content(MemoryStream stream) => new(stream.GetBuffer(), 0, (int)stream.Length);
-
-    // The tool may still be printing, so the stream may get a larger buffer at any moment.
-    private static string ReadEnd(MemoryStream stream)
-    {
-        var buffer = stream.GetBuffer();
-        var end = (int)Math.Min(stream.Length, buffer.Length);
-        return Encoding.UTF8.GetString(buffer.AsSpan(Math.Max(end - 4096, 0)..end));
-    }
 
     private static PipeTarget Bounded(MemoryStream text, CancellationTokenSource clock) =>
         PipeTarget.Create(async (stream, stop) =>

@@ -9,6 +9,7 @@ namespace PcmkKpatch.Updates;
 internal static class TransactionScript
 {
     private const int MostErrors = 3;
+    private const int LongestLine = 4096;
 
     /// <summary>The scriptlets of a live patch would have it loaded at the next boot, without a probation.</summary>
     public static IEnumerable<string> ToInstall(PreparedUpdate prepared)
@@ -66,7 +67,7 @@ internal static class TransactionScript
     /// <summary>The log exists before the first change, and the exit code only after all are on the disk.</summary>
     public static string Text(UpdateFolder folder, string attempt, IEnumerable<string> commands)
     {
-        var (log, exitCode) = (Quote(folder.LogOf(attempt)), Quote(folder.ExitCodeOf(attempt)));
+        var (log, exitCode) = (folder.LogOf(attempt).AsWord(), folder.ExitCodeOf(attempt).AsWord());
         return $"""
             # Written by pcmk-kpatch for pcmk-kpatch-update.service. It only runs once.
             export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
@@ -89,9 +90,8 @@ internal static class TransactionScript
         if (!File.Exists(log))
             return new(TransactionState.NotStarted);
         var text = Files.ReadIfThere(folder.ExitCodeOf(attempt), Files.ReadSmall);
-        // The shell reports a death by signal as 128 + signal.
         if (!int.TryParse(text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out var code)
-            || code is > 128 and <= 128 + 64)
+            || Tool.DescribeSignal(code) is not null)
             return new(TransactionState.Interrupted);
         if (!Fact.Try(() => FindErrors(log, code)).IsKnown(out var errors, out var unknown))
             throw new ToolFailedException(log, null, unknown);
@@ -112,19 +112,35 @@ internal static class TransactionScript
                 && line.Contains(" scriptlet in rpm package ", StringComparison.Ordinal));
         bool IsError(string line) => IsOfScriptlet(line)
             || (exitCode != 0 && line.StartsWith("error", StringComparison.OrdinalIgnoreCase));
-        var errors = File.ReadLines(log).Select(line => line.Trim()).Where(IsError)
+        var errors = ReadLines(log).Where(IsError)
             .Select(line => PlainText.Clean(Addresses.KeepHosts(line), 200)).Take(MostErrors).ToList();
         if (errors.Count > 0 || exitCode == 0)
             return errors;
-        return File.ReadLines(log).LastOrDefault(line => !string.IsNullOrWhiteSpace(line)) is { } last
-            ? [$"exit code {exitCode}: {PlainText.Clean(Addresses.KeepHosts(last.Trim()), 200)}"]
+        return ReadLines(log).LastOrDefault(line => line.Length > 0) is { } last
+            ? [$"exit code {exitCode}: {PlainText.Clean(Addresses.KeepHosts(last), 200)}"]
             : [];
+    }
+
+    // A hook may print a line without end, so only the end of a long one is kept.
+    private static IEnumerable<string> ReadLines(string log)
+    {
+        using var reader = new StreamReader(log);
+        var (buffer, begun) = (new char[LongestLine], "");
+        while (reader.Read(buffer) is > 0 and var length)
+        {
+            var lines = (begun + new string(buffer, 0, length)).Split('\n', '\r');
+            begun = lines[^1][Math.Max(0, lines[^1].Length - LongestLine)..];
+            foreach (var line in lines[..^1])
+                yield return PrintedText.Show(line);
+        }
+
+        yield return PrintedText.Show(begun);
     }
 
     // The scriptlets of a live patch that an undo takes back would unload it.
     private static IEnumerable<string> ToRemove(PreparedUpdate prepared) =>
         from package in prepared.ListRemoved()
-        let name = Quote(Spell(package))
+        let name = Spell(package).AsWord()
         let scripts = prepared.IsUndo && InstalledPackage.IsLivePatch(package.Name) ? " --noscripts" : ""
         select $"{{ ! rpm --query --quiet {name} || rpm --erase --nodeps{scripts} {name}; }}";
 
@@ -138,7 +154,5 @@ internal static class TransactionScript
     private static string[] ForAll(string[] start, IEnumerable<string> packages) =>
         packages.Any() ? [Command([.. start, .. packages])] : [];
 
-    private static string Command(string[] words) => string.Join(" \\\n    ", words.Select(Quote));
-
-    private static string Quote(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    private static string Command(string[] words) => string.Join(" \\\n    ", words.Select(ShellText.AsWord));
 }

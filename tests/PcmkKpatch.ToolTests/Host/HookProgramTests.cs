@@ -12,8 +12,36 @@ internal sealed class HookProgramTests
     [TestCase("echo first; echo \"$1 $PCMK_KPATCH_TASK\"", null, "drained it's a $(task)")]
     [TestCase("echo why >&2; exit 3", "exit code 3", "why")]
     [TestCase("echo last; kill -KILL $$", "killed by signal 9", "last")]
+    [TestCase(@"printf '10%%\r20%%\r\033[31mdisk full\033[0m\n'; exit 1", "exit code 1", "disk full")]
     public void its_exit_code_and_its_last_line_count(string script, string? failure, string line) =>
         Assert.That(Call(script, s_long, null), Is.EqualTo((failure, line)));
+
+    [TestCase(0, null)]
+    [TestCase(3, "exit code 3")]
+    public void it_has_ended_when_its_process_has_and_its_daemon_may_still_print(int code, string? failure)
+    {
+        using var folder = new TempFolder();
+        var (go, done) = (folder.At("go"), folder.At("done"));
+        var daemon = $"(timeout 100 sh -c 'until [ -e {go} ]; do sleep 0.1; done'; echo late && touch {done}) &";
+
+        var answer = Call($"{daemon} echo started; exit {code}", s_long, null);
+
+        File.WriteAllText(go, "");
+        Assert.That(answer, Is.EqualTo((failure, "started")));
+        Assert.That(() => File.Exists(done), Is.True.After(60_000, 50));
+    }
+
+    [TestCase("yes | head -c 200M")]
+    [TestCase("head -c 200M /dev/zero | tr '\\0' .")]
+    public void the_amount_that_it_prints_changes_neither_its_result_nor_our_memory(string flood)
+    {
+        var before = GC.GetTotalAllocatedBytes();
+
+        var (failure, line) = Call($"{flood}; echo done", s_long, null);
+
+        Assert.That((failure, line[^4..]), Is.EqualTo(((string?)null, "done")));
+        Assert.That(GC.GetTotalAllocatedBytes() - before, Is.LessThan(20_000_000));
+    }
 
     [Test]
     public void one_that_is_too_slow_is_killed_and_its_last_line_is_kept() => Assert.That(
@@ -35,6 +63,7 @@ internal sealed class HookProgramTests
         AdminProgram.RunHook(CallOf("/tmp/hook"), s_long, null).Failure, Does.StartWith("not run: "));
 
     [TestCase("echo \"$1 $PCMK_KPATCH_TASK\"; exit 4", "exit code 4")]
+    [TestCase("head -c 9M /dev/zero; echo \"$PCMK_KPATCH_TASK\rdrained $PCMK_KPATCH_TASK\"; exit 5", "exit code 5")]
     [TestCase("echo done", null)]
     public void on_request_it_is_the_transaction(string script, string? error)
     {
