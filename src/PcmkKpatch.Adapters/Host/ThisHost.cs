@@ -166,7 +166,6 @@ internal static class Hosts
 internal static class HostReader
 {
     private const string AutomaticTimer = "dnf-automatic.timer";
-    private const string AutomaticSettings = "/etc/dnf/automatic.conf";
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(10);
     private static readonly string[] s_folders = [Paths.State, Paths.Runtime, "/var/lib/kpatch"];
 
@@ -256,11 +255,13 @@ internal static class HostReader
         return updaters;
     }
 
-    // Without this file or this setting, it only downloads updates.
-    private static bool AutomaticInstalls() => File.Exists(AutomaticSettings)
-        && Files.ReadText(AutomaticSettings).Split('\n')
-            .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
-            .Any(words => words is ["apply_updates", var value] && Booleans.Read(value) == true);
+    // Unless its settings say so, it only downloads updates.
+    private static bool AutomaticInstalls()
+    {
+        const string Ask = "from dnf.automatic.main import AutomaticConfig as c; print(c().commands.apply_updates)";
+        var python = DnfSession.FindInterpreter();
+        return Tool.Run(python[0], [.. python[1..], "-c", Ask], s_deadline).Trim() != "False";
+    }
 }
 
 /// <summary>The processor time of this process and of the tools that it waited for.</summary>

@@ -7,22 +7,25 @@ internal sealed record GrubSettings(string Default, string UsesEntryFiles)
 {
     private const string File = "/etc/default/grub";
 
-    /// <summary>The file is a script that grub-mkconfig runs.</summary>
+    // What the file prints itself is no answer.
+    private const string Ask =
+        $"""sh -n {File} || exit; . {File} >&2; printf '%s\0%s\0' "$GRUB_DEFAULT" "$GRUB_ENABLE_BLSCFG" """;
+
+    /// <summary>The file is a script. So sh runs it, as it does for grub-mkconfig and grubby.</summary>
     /// <exception cref="ToolFailedException">The file cannot be read, or a value is not clear.</exception>
     public static GrubSettings Read()
     {
-        try
-        {
-            var script = new ShellFile(Files.ReadIfThere(File, Files.ReadText) ?? "");
-            var settings = new GrubSettings(script.Find("GRUB_DEFAULT"), script.Find("GRUB_ENABLE_BLSCFG"));
-            // To a shell, "saved" with a carriage return is another word.
-            return settings.Default.EndsWith('\r')
-                ? throw new FormatException($"it has the line endings of Windows. Run: sed -i 's/\\r$//' {File}")
-                : settings;
-        }
-        catch (FormatException e)
-        {
-            throw new ToolFailedException(File, null, e.Message);
-        }
+        if (!Path.Exists(File))
+            return new("", "");
+        if (RootOnly.Problem(File) is { } problem)
+            throw new ToolFailedException(File, null, $"not run: {problem}");
+        // Its errors may quote the kernel's command line, so they stay here (law 17).
+        if (Tool.TryRun("sh", ["-c", Ask]).Output.Split('\0') is not [var entry, var usesFiles, ""])
+            throw new ToolFailedException(File, null, $"sh cannot run it to its end. To see why: sh {File}");
+        // To a shell, "saved" with a carriage return is another word.
+        const string Convert = $"sed -i 's/\\r$//' {File}";
+        return entry.EndsWith('\r')
+            ? throw new ToolFailedException(File, null, $"it has the line endings of Windows. Run: {Convert}")
+            : new(entry, usesFiles);
     }
 }

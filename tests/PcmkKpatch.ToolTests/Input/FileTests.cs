@@ -64,13 +64,62 @@ public sealed class FileTests
         Assert.That(loader.ReadNextKernel().OrNull(), Is.EqualTo(Old));
     });
 
-    [TestCase("GRUB_DEFAULT=$(touch /boot/was-run)\n", "GRUB_DEFAULT depends on a command")]
+    [TestCase("if true; then\n  . /boot/more\nfi; echo hello; false")]
+    [TestCase("GRUB_DEFAULT=$(echo saved)")]
+    public void the_settings_of_grub_are_what_sh_makes_of_them(string file) => OnRhel("xfs", () =>
+    {
+        File.WriteAllText("/boot/more", "GRUB_DEFAULT=${UNSET:-saved}");
+        File.WriteAllText("/etc/default/grub", file);
+
+        Assert.That(GrubSettings.Read(), Is.EqualTo(new GrubSettings("saved", "")));
+    });
+
+    [TestCase("GRUB_DEFAULT=saved\nA='secret\n", "sh cannot run it")]
+    [TestCase("exit 0\nGRUB_DEFAULT=saved\n", "sh cannot run it")]
     [TestCase("GRUB_DEFAULT=saved\r\n", "it has the line endings of Windows")]
     public void a_setting_of_grub_that_is_not_clear_is_unknown(string file, string why) => OnRhel("xfs", () =>
     {
         File.WriteAllText("/etc/default/grub", file);
 
         Assert.That(new BootLoader().ReadNextKernel().Unknown, Does.StartWith($"/etc/default/grub: {why}"));
+    });
+
+    [Test]
+    public void settings_of_grub_that_others_can_change_are_not_run() => OnRhel("xfs", () =>
+    {
+        File.WriteAllText("/etc/default/grub", "touch /boot/was-run");
+        Shell.Run("chmod", ["o+w", "/etc/default/grub"]);
+
+        Assert.That(new BootLoader().ReadNextKernel().Unknown, Does.StartWith("/etc/default/grub: not run"));
         Assert.That(File.Exists("/boot/was-run"), Is.False);
     });
+
+    [TestCase("[commands]\napply_updates = Yes\n", true)]
+    [TestCase("[commands]\napply_updates = \"true\"\n", true)]
+    [TestCase("[commands]\napply_updates = yes\napply_updates = no\n", false)]
+    [TestCase("[commands]\nupgrade_type = security\n[email]\napply_updates = yes\n", false)]
+    public void dnf_says_whether_its_timer_installs_updates(string settings, bool installs) => MountNamespace.Run(
+        () =>
+        {
+            File.WriteAllText("/etc/dnf/automatic.conf", settings);
+            const string Show = "echo LoadState=loaded; [ $2 != dnf-automatic.timer ] || echo UnitFileState=enabled";
+            Shell.WriteProgram("/usr/sbin/systemctl", $"[ $1 = show ] || exec echo inactive; {Show}");
+
+            Assert.That(HostReader.Read().Updaters.OrNull(), Has.Count.EqualTo(installs ? 1 : 0));
+        },
+        "/etc/dnf", "/usr/sbin");
+
+    [TestCase("db 3")]
+    [TestCase("it's (a. very) long name, with $HOME; and `id` in it")]
+    public void a_suggested_command_keeps_a_name_whole_when_you_paste_it(string name)
+    {
+        var text = new StringWriter();
+        var issue = new IssueKind("a.b", "why", "to end it, run: pcmk-kpatch hold --clear {node}. Then wait");
+        TerminalText.WriteWrapped(text, "To do", issue.With(name).Remedy, indent: 9);
+        var pasted = string.Join('\n', text.ToString().Split('\n')[1..^2]);
+
+        var answer = Shell.Run("bash", ["-c", $"pcmk-kpatch() {{ printf '%s|' \"$@\"; }}\n{pasted}"]);
+
+        Assert.That(answer.Output, Is.EqualTo($"hold|--clear|{name}|"), text.ToString());
+    }
 }

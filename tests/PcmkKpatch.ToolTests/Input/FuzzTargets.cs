@@ -39,7 +39,7 @@ public static class FuzzTargets
         return target switch
         {
             "module" => [new ModuleFile().Bytes(), new ModuleFile { Behind = ModuleFile.Signature() }.Bytes()],
-            "grub" => Read("Golden/boot", "*").Concat(Texts("A=\"$(sed 's,(,,' f)\" # a\nexport GRUB_DEFAULT=${A}\n")),
+            "grub" => Read("Golden/boot", "*"),
             "calendar" => Texts(
                 "Mon-Fri 1:30-3:00; Saturday 10pm-4am", "Fri 22:00-Mon 04:00", "2026-12-24..26, Dec 24, 2026; 05-01",
                 "Fri 2030-03-01 06:00:00 +01:00", "9999-W52-5T2400 CEST", "3 days 1.5h ago", "P1DT5M", "@1900000000"),
@@ -65,7 +65,6 @@ public static class FuzzTargets
 
     private static void ReadMenu(string text)
     {
-        MayRefuse<FormatException>(() => new ShellFile(text).Find("GRUB_DEFAULT"));
         foreach (var menu in (GrubMenu[])[GrubMenu.ParseConfig(text), GrubMenu.ParseGrubby(text, "saved")])
         {
             MayRefuse<FormatException>(() =>

@@ -5,7 +5,7 @@ using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Input;
 
-/// <summary>What systemd, Pacemaker or a shell accepts means the same here. Their own tools are asked.</summary>
+/// <summary>What systemd or Pacemaker accepts means the same here. Their own tools are asked.</summary>
 [Parallelizable(ParallelScope.All)]
 public sealed class OwnersTests
 {
@@ -143,25 +143,6 @@ public sealed class OwnersTests
         Assert.That(
             files.Select((text, number) => EnvironmentFile.Find(text, $"V{number}") ?? ""),
             Is.EqualTo(files.Select((_, number) => FindValue(number))));
-    }
-
-    [Test]
-    public void a_script_has_the_values_that_a_shell_gives_it()
-    {
-        string[] values = ["a", "'b c'", "\"d $B\\\"\\e\"", "${A}", "$B", "\\ ", "\\\n", "#", "=", "''", "'$A;'", "\r"];
-        string[] starts = ["A=", "B=", " A=", "export A=", "A+=", "#A=", "unset A; B=", "B=1 A=", "echo A="];
-        string[] ends = ["\n", "; ", " # A=x\n", " true\n", "\n\n"];
-        var random = new Random(1);
-        string WriteLine() => string.Concat(
-            [.. random.GetItems(starts, 1), .. random.GetItems(values, random.Next(4)), .. random.GetItems(ends, 1)]);
-        var scripts = Enumerable.Range(0, 500).Select(_ => WriteLine() + WriteLine() + WriteLine()).ToList();
-        const string Each = """for script; do (eval "$script" >/dev/null; printf '%s\0' "$A"); done""";
-
-        var expected = Run("bash", ["-c", Each, "bash", .. scripts]).Split('\0');
-
-        var read = scripts.Select(script => Fact.Try(() => new ShellFile(script).Find("A")).OrNull()).ToList();
-        Assert.That(scripts.Where((_, at) => read[at] is not null && read[at] != expected[at]), Is.Empty);
-        Assert.That(read.Count(value => value is null), Is.LessThan(scripts.Count / 10));
     }
 
     private static List<(TimeSpan? Limit, TimeSpan? Interval)> PlanMonitors(List<(string, string)> operations)
