@@ -38,7 +38,7 @@ SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
 
-.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb check-archive release check-reproducible check unit test test-all qualify shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-update bench-plan bench-status bench-dnf bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
+.PHONY: help deps build portable check-abi install uninstall rpm check-rpm srpm check-srpm deb check-deb check-archive release check-reproducible check unit test test-all qualify shell remove-labs capture-golden capture-release soak pairs fuzz replay transcripts reliability reference formats demo picture lint format bench bench-product bench-update bench-plan bench-commands bench-dnf bench-rollouts bench-kernel clean can-run-labs can-run-tools core-tree
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-19s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -256,8 +256,8 @@ bench-update: bench-product ## only compare "pcmk-kpatch update" with the vendor
 bench-plan: can-run-tools $(PRODUCT) out/bench/measure out/bench/clocked ## measure status and plan with 32 nodes and 2,000 resources, compared with crm_mon and crm_simulate
 	@tests/inside tools bench/plan out out/bench/clocked out/bench/measure $(SIMULATIONS)
 
-bench-status: bench-product out/bench/measure ## measure status compared with crm_mon, and the CPU usage of status --watch, on three nodes
-	@tests/inside tools bench/status out/bench/product out/bench/measure
+bench-commands: bench-product out/bench/measure ## measure each command beside the tool that it must call, and the CPU usage of status --watch, on three nodes
+	@tests/inside tools bench/commands out/bench/product out/bench/measure
 
 bench-dnf: bench-product out/bench/measure ## only compare the preview of "update" and the self-check with dnf, on a repository of RHEL's size
 	@tests/inside tools bench/dnf out/bench/product out/bench/measure

@@ -67,7 +67,7 @@ def test_the_live_view_shows_a_rollout_and_needs_little_cpu_time(rollout):
     for process in processes:
         share, lasted = share_of(lab, process)
         print(f"status --watch: {share:.2f} % of one processor in {lasted:.0f} s")
-        # The real limit is 2 %, and bench/status measures it. On a busy machine, the kernel's numbers are less exact.
+        # The real limit is 2 %, and bench/commands measures it. On a busy machine, the kernel's numbers are less exact.
         assert share < 4
     # On the terminal, the user presses Ctrl-C. systemd stops the other command.
     lab.on(1, ["kill", "-INT", *(p for p in processes if "/dev/pts/" in lab.on(1, ["readlink", f"/proc/{p}/fd/1"]).stdout)])
