@@ -76,7 +76,7 @@ public sealed class SupportTable
             .TakeWhile(names => names.Count > 0 && names.All(IsArchitecture)).ToList();
         if (list.Count == 0 && cells.Length > 2)
             return $"{AdminText.Quote(cells[2])} is not a list of these: {string.Join(", ", s_architectures)}";
-        if (cells.Skip(2 + list.Count).ToArray() is not [var patch, _, ..] rest)
+        if (cells.Skip(2 + list.Count).ToArray() is not [var patch, [_, ..], ..] rest)
             return $"write distribution, first kernel, architectures, first patch or -, and vendor: {Example}";
         if (patch is not ("-" or "") && !(patch.Any(char.IsAsciiDigit) && patch.AsSpan().ContainsAny('_', '-')))
             return $"{AdminText.Quote(patch)} is no architecture, no module of a patch, and not -; write: {Example}";

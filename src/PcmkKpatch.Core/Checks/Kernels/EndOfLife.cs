@@ -104,12 +104,13 @@ public sealed class EndOfLife
     {
         if (cells is not [var word, [_, ..] name, _, ..] || Names.Find(word, [Kernel, Patch]) is not { } kind)
         {
-            return "write kernel or patch, then its release or module, then a date: "
-                + "kernel 5.14.0-70.13.1.el9_0.x86_64 2027-05-31";
+            return $"{AdminText.Quote(string.Join(' ', cells))}: write kernel or patch, then its release or module, "
+                + "then a date: kernel 5.14.0-70.13.1.el9_0.x86_64 2027-05-31";
         }
 
-        if ((kind == Patch ? ModuleOf(name) : KernelNames.Read(name)?.ToLowerInvariant()) is not { } key)
-            return $"{AdminText.Quote(name)} is no kernel. Write its release, as uname -r prints it";
+        var key = kind == Patch ? ModuleOf(name) : KernelNames.Read(name)?.ToLowerInvariant();
+        if (key is null || !InstalledPackage.IsName(key) || Dates.Read(name, out _) is not null)
+            return $"{AdminText.Quote(name)} is no {kind}. Write its name as pcmk-kpatch status shows it";
         if (ReadDate(cells[2..], out var remarks) is not { } end)
         {
             _ = Dates.Read(cells[2], out var problem);

@@ -54,6 +54,8 @@ public sealed class EndOfLifeTests
     [TestCase("end-of-life 1\n\nkernel 5.14.0-1 01/02/2027\n", "line 3: \"01/02/2027\"")]
     [TestCase("end-of-life 1\nkernel 5.14.0-1 2027-02-30\n", "line 2: \"2027-02-30\"")]
     [TestCase("end-of-life 1\npatch a-b 2027-02-03\npatch a_b 2027-02-04\n", "line 3: \"a_b\"")]
+    [TestCase("patch,the first one,2027-05-31", "line 1: \"the first one\" is no patch")]
+    [TestCase("kernel,2020-04-30,2027-05-31", "line 1: \"2020-04-30\" is no kernel")]
     [TestCase("kernel newest 2027-05-31", "line 1: \"newest\" is no kernel")]
     [TestCase("kernel,5.14.0-1,2020-04-30,2099-05-31", "line 1: the end can be 2020-04-30 or 2099-05-31")]
     [TestCase("kernel 5.14.0-1 30 Apr 2020 until 31 May 2099", "line 1: the end can be 2020-04-30 or 2099-05-31")]
