@@ -11,8 +11,8 @@ public static class ShellText
         "apt", "cat", "chmod", "chown", "cibadmin", "clevis", "corosync-qdevice-tool", "corosync-quorumtool", "crm",
         "crm_attribute", "crm_mon", "crm_node", "crm_resource", "crm_simulate", "df", "diff", "dlm_tool", "dnf", "du",
         "grub-mkconfig", "grub-set-default", "grub2-mkconfig", "grubby", "journalctl", "kernel-install", "kill",
-        "kpatch", "kpatch-build", "lvchange", "lvmlockctl", "man", "pcmk-kpatch", "pcs", "rm", "rpm", "sed", "sh",
-        "ssh", "stonith_admin", "sudo", "systemctl", "systemd-inhibit", "umount", "vgchange",
+        "kpatch", "kpatch-build", "lvchange", "lvmlockctl", "man", "pcmk-kpatch", "pcs", "rm", "rpm", "sed",
+        "ssh", "stonith_admin", "sudo", "systemctl", "systemd-inhibit", "timedatectl", "umount", "vgchange",
     ];
 
     public static bool IsProgram(string word) => s_programs.Contains(word);

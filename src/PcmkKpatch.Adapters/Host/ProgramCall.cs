@@ -11,8 +11,8 @@ namespace PcmkKpatch.Host;
 /// </summary>
 internal sealed class ProgramCall
 {
-    // Both lines must fit into one message.
-    private const int LongestLine = 180;
+    // The lines of both streams share it.
+    private const int LongestLine = 360;
 
     private const int MillisecondsBetweenQuestions = 2000;
 
@@ -85,8 +85,14 @@ internal sealed class ProgramCall
     private string DescribeOutput()
     {
         var (output, errors) = (_output.ReadLastLine(), _errors.ReadLastLine());
-        return output.Length > 0 && errors.Length > 0 ? $"{output} (on standard error: {errors})" : output + errors;
+        return output.Length > 0 && errors.Length > 0
+            ? $"{Shorten(output, LongestLine / 2)} (on standard error: {Shorten(errors, LongestLine / 2)})"
+            : Shorten(output + errors, LongestLine);
     }
+
+    // The cause may come first, or after a row of dots.
+    private static string Shorten(string line, int longest) =>
+        line.Length <= longest ? line : $"{line[..(longest / 2)]}…{line[^(longest / 2)..]}";
 
     private sealed class OutputEnd
     {
@@ -102,15 +108,10 @@ internal sealed class ProgramCall
                 Add(buffer.AsSpan(0, length));
         });
 
-        // A row of dots comes before the cause.
         public string ReadLastLine()
         {
             lock (_lock)
-            {
-                var line = PrintedText.FindLastLine(Encoding.UTF8.GetString(_bytes));
-                const int Half = LongestLine / 2;
-                return line.Length <= LongestLine ? line : $"{line[..Half]}…{line[^Half..]}";
-            }
+                return PrintedText.FindLastLine(Encoding.UTF8.GetString(_bytes));
         }
 
         private void Add(ReadOnlySpan<byte> more)

@@ -250,17 +250,9 @@ internal static class HostReader
         // A unit that was only started installs packages until the next boot.
         static bool IsUsed(string unit) => SystemdUnits.Read(unit).Enabled || SystemdUnits.MayRun(unit);
         List<string> updaters = [.. s_installers.Where(IsUsed)];
-        if (IsUsed(AutomaticTimer) && AutomaticInstalls())
+        if (IsUsed(AutomaticTimer) && Dnf.InstallsAutomatically())
             updaters.Add(AutomaticTimer);
         return updaters;
-    }
-
-    // Unless its settings say so, it only downloads updates.
-    private static bool AutomaticInstalls()
-    {
-        const string Ask = "from dnf.automatic.main import AutomaticConfig as c; print(c().commands.apply_updates)";
-        var python = DnfSession.FindInterpreter();
-        return Tool.Run(python[0], [.. python[1..], "-c", Ask], s_deadline).Trim() != "False";
     }
 }
 

@@ -41,6 +41,14 @@ internal static class Dnf
     /// <summary>Downloads the metadata, as dnf-makecache.timer does.</summary>
     public static void FillCache() => Run(["makecache"], s_fillDeadline);
 
+    /// <summary>Unless its settings say so, dnf-automatic.timer only downloads updates.</summary>
+    public static bool InstallsAutomatically()
+    {
+        const string Ask = "from dnf.automatic.main import AutomaticConfig as c; print(c().commands.apply_updates)";
+        var python = DnfSession.FindInterpreter();
+        return Tool.Run(python[0], [.. python[1..], "-c", Ask]).Trim() != "False";
+    }
+
     public static string DescribeLock(int process)
     {
         var name = Fact.Try(() => File.ReadAllText($"/proc/{process}/comm").Trim()).OrNull();

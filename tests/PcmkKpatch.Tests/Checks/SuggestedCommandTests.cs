@@ -42,8 +42,8 @@ public sealed class SuggestedCommandTests
 
     [Test]
     public void each_command_of_the_catalogue_is_recognised() => Assert.That(
-        Catalogue.All.Select(kind => kind.Command).OfType<string>().Where(command => command.IndexOf('{') > 0)
-            .Where(command => !ShellText.EndsInCommand(command[..command.IndexOf('{')])),
+        Catalogue.All.Select(kind => kind.Command).OfType<string>()
+            .Where(command => command[0] != '{' && !ShellText.EndsInCommand(command.Split('{')[0])),
         Is.Empty);
 
     private static bool IsInCommand(InterpolationSyntax hole)

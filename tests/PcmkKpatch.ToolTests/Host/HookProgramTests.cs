@@ -31,7 +31,7 @@ internal sealed class HookProgramTests
         Assert.That(() => File.Exists(done), Is.True.After(60_000, 50));
     }
 
-    [TestCase("yes | head -c 200M")]
+    [TestCase("yes 2>/dev/null | head -c 200M")]
     [TestCase("head -c 200M /dev/zero | tr '\\0' .")]
     public void the_amount_that_it_prints_changes_neither_its_result_nor_our_memory(string flood)
     {
