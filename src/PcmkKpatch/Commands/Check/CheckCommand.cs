@@ -14,36 +14,43 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
         var json = Subcommand.Json();
         return new(
             CommandGroup.Look, "check", "whether the cluster is set up correctly for a rollout", [all, json],
-            parsed => Print(ReportOf(services), parsed.GetValue(all), parsed.GetValue(json)))
+            parsed => Execute(services, parsed.GetValue(json) ? null : new CheckText(parsed.GetValue(all))))
         {
             Description = "Checks the agent, the cluster and all nodes, and shows the command that fixes each problem. "
-                + "The other nodes check themselves every hour. If their agent has just been started, it waits up to "
-                + "30 seconds for them. Exit code 2 means that there are errors; with warnings only it is 0.",
+                + "The other nodes check themselves every hour. If their agent has just been started, it shows "
+                + "what it knows, and waits up to 30 seconds for them. Exit code 2 means that there are errors; with "
+                + "warnings only it is 0.",
             Example = "pcmk-kpatch check",
         };
     }
 
-    private static int Print(CheckReport report, bool all, bool json)
+    // Without a text, it prints JSON.
+    private static int Execute(Services services, CheckText? text)
     {
-        if (json)
+        var report = ReportOf(services, text);
+        if (text is null)
             Terminal.PrintJson(report, CommandJson.Default.CheckReport);
         else
-            CheckText.Print(report, all);
+            text.Print(report);
         if (report.LocalNode is null)
             return Exit.NotDone;
         return report.Outcome == CheckReport.HasErrors ? Exit.ActionRequired : Exit.NothingToDo;
     }
 
     // A preview asks the cluster only once. So each try has its own, and the last one gives the report.
-    private static CheckReport ReportOf(Services services)
+    private static CheckReport ReportOf(Services services, CheckText? text)
     {
         using var progress = new Progress();
         var clock = Stopwatch.StartNew();
+        List<string> before = [];
         CheckReport? TryReport(NodePorts ports, PacemakerForecast snapshot)
         {
+            var command = new CheckCommand(ports, snapshot, progress);
             var awaited = clock.Elapsed < CheckWait.Longest ? CheckWait.FindAwaited(ports.Cluster, snapshot) : [];
             if (awaited.Count == 0)
-                return new CheckCommand(ports, snapshot, progress).Report();
+                return command.Report();
+            if (text is not null && !awaited.SequenceEqual(before))
+                text.PrintKnown(command.Report(), before = awaited);
             progress.Show($"waiting until these nodes have checked themselves: {string.Join(", ", awaited)}");
             return null;
         }

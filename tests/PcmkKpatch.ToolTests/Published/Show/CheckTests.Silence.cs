@@ -16,15 +16,32 @@ internal sealed partial class CheckTests
     [Test]
     public void it_waits_for_a_node_whose_agent_has_just_started()
     {
-        HaveHealthyNodes(silentAnswers: 2);
-        var document = _cib.Xml;
-        foreach (var operation in document.Descendants("lrm_rsc_op"))
-            operation.SetAttributeValue("last-rc-change", DateTimeOffset.UtcNow.ToUnixTimeSeconds());
-        document.Save(_cib.Path);
+        HaveNewAgents();
 
         using var report = Json(null);
 
         Assert.That(report.RootElement.GetProperty("not_checked").GetArrayLength(), Is.Zero);
+    }
+
+    [Test]
+    public void what_it_knows_comes_before_the_wait_and_only_once()
+    {
+        HaveNewAgents();
+        Etc("end-of-life", "kernel newest 2030-01-01\n");
+
+        var output = Check().Output;
+
+        Assert.That(output, Does.Match(@"(?s)^Waiting .*n2, n3\n.*\(end-of-life.unknown\).*\nCheck    ready, but"));
+        Assert.That(output.Split("end-of-life.unknown"), Has.Length.EqualTo(2));
+    }
+
+    private void HaveNewAgents()
+    {
+        HaveHealthyNodes(silentAnswers: 6);
+        var document = _cib.Xml;
+        foreach (var operation in document.Descendants("lrm_rsc_op"))
+            operation.SetAttributeValue("last-rc-change", DateTimeOffset.UtcNow.ToUnixTimeSeconds());
+        document.Save(_cib.Path);
     }
 
     // The nodes have no findings, but publish that only after attrd has been asked that often.

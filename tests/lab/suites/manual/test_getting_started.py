@@ -50,7 +50,7 @@ def walk(rollout: Rollout) -> None:
     checked = page.type("pcmk-kpatch check")
     # The nodes have the kernel and the clock of their host.
     found = set(re.findall(r"\(([a-z-]+\.[a-z-]+)\)", checked)) - {"kernel.support-unknown", "clock.unsynchronized"}
-    assert checked.startswith("Check    ready") and found == set() and "not checked yet" not in checked, checked
+    assert re.search("^Check    ready", checked, re.M) and found == set() and "not checked yet" not in checked, checked
     assert "no patch was loaded" in page.type("pcmk-kpatch rehearse --yes", timeout=900)
     assert rollout.in_standby() == [] and len(rollout.active()) == len(before) + 1
 
