@@ -63,8 +63,8 @@ internal sealed class Simulation : IDisposable
 
     /// <summary>What "plan" may still simulate, after the simulations until now.</summary>
     /// <param name="members">How many members the cluster has.</param>
-    public SimulationBudget FindBudget(int members) =>
-        SimulationBudget.OfPlan([.. _times], _cib.Value.Text.Length > LargestAtOnce ? 1 : Processors, members);
+    public SimulationBudget FindBudget(int members) => SimulationBudget.OfPlan(
+        [.. _times], _cib.Value.Text.Length > LargestAtOnce ? 1 : Processors, members, _cib.Value.Text.Length);
 
     /// <summary>
     /// Adds to these drains what follows after their first transition, in the background. Those for which there is no

@@ -1,42 +1,7 @@
-using System.Diagnostics;
 using System.Text;
 using System.Xml;
 
 namespace PcmkKpatch.Pacemaker;
-
-/// <summary>How much may be simulated from now on: a number of simulations, and more while there is time.</summary>
-internal sealed class SimulationBudget(int count, TimeSpan time)
-{
-    // With up to nine members, "plan" takes as long as 20 simulations, or two seconds. Its other tools, and the last
-    // simulation, which may be a slow one, need as long as six.
-    private const int Members = 9;
-    private const int Simulations = 20;
-    private const int Reserve = 6;
-    private static readonly TimeSpan s_leastTime = TimeSpan.FromSeconds(1.8);
-    private static readonly TimeSpan s_mostTime = TimeSpan.FromMinutes(1);
-
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private int _taken;
-
-    public static SimulationBudget Unlimited => new(int.MaxValue, TimeSpan.Zero);
-
-    /// <summary>What is left for "plan".</summary>
-    /// <param name="done">How long each of its simulations has taken until now.</param>
-    /// <param name="atOnce">How many of them ran at the same time.</param>
-    /// <param name="members">How many members the cluster has.</param>
-    public static SimulationBudget OfPlan(IReadOnlyList<TimeSpan> done, int atOnce, int members)
-    {
-        var ofOne = done.DefaultIfEmpty().Min().Ticks;
-        var allowed = ofOne * Simulations * Math.Max(members, Members) / Members;
-        var time = Math.Clamp(allowed, s_leastTime.Ticks, s_mostTime.Ticks) - (Reserve * ofOne);
-        // A small cluster gets the same answer however busy this node is.
-        var isSmall = allowed <= s_mostTime.Ticks && done.Count <= Simulations - Reserve;
-        var count = isSmall ? Simulations - done.Count : 0;
-        return new(count, TimeSpan.FromTicks(time - (done.Sum(one => one.Ticks) / atOnce)));
-    }
-
-    public bool TryTake() => _taken++ < count || _clock.Elapsed < time;
-}
 
 /// <summary>
 /// A CIB in which crm_simulate carries out what the scheduler plans. It knows no failures, and no agents that change
@@ -74,9 +39,8 @@ internal sealed class SimulatedCluster(
         var transitions = new List<IReadOnlyList<PlannedAction>>();
         while (transitions.Count < MostTransitions)
         {
-            if (!budget.TryTake())
+            if (!TrySimulate(["--simulate", "--xml-file", input, "--save-output", output, "--save-graph", graph]))
                 return null;
-            Simulate(["--quiet", "--simulate", "--xml-file", input, "--save-output", output, "--save-graph", graph]);
             using var text = File.OpenText(graph);
             var actions = FindNew(Graph.Read(text), isFirst: transitions.Count == 0);
             Cib = new CibDocument(MovePromotionScores(File.ReadAllBytes(output), actions));
@@ -111,12 +75,25 @@ internal sealed class SimulatedCluster(
             is "start" or "stop" or "promote" or "demote" or "migrate_to" or "migrate_from" or PlannedAction.Fence)
         .ToLookup(action => (action.Resource, action.Node));
 
-    // 2.0 prints the text as output, later releases as an error.
-    private static void Simulate(string[] arguments)
+    // False if the budget is not enough.
+    private bool TrySimulate(string[] options)
     {
-        var answer = Tool.TryRun(Name, arguments);
-        if (answer.ExitCode != 0 && !(answer.Output + answer.Errors).Contains(Unfinished, StringComparison.Ordinal))
-            throw Tool.Failed(Name, arguments, answer);
+        if (!budget.TryTake())
+            return false;
+        string[] arguments = ["--quiet", .. options];
+        var deadline = budget.Deadline;
+        try
+        {
+            // 2.0 prints the text as output, later releases as an error.
+            var answer = Tool.TryRun(Name, arguments, deadline);
+            if (answer.ExitCode != 0 && !(answer.Output + answer.Errors).Contains(Unfinished, StringComparison.Ordinal))
+                throw Tool.Failed(Name, arguments, answer);
+            return true;
+        }
+        catch (ToolFailedException e) when (e.TooSlow && deadline is not null)
+        {
+            return false;
+        }
     }
 
     // The agent gives the promoted instance the highest score. No agent runs here, so without this the role would move
