@@ -5,7 +5,7 @@ internal sealed class NodePublisher(IHost host) : IPublisher
 {
     private Task<string?>? _earlierProgress;
 
-    public bool HasJoined() => CibWriter.HasJoined(CrmNode.LocalName());
+    public bool HasJoined() => CibWriter.HasJoined(host.Node);
 
     public bool IsIdle() => PacemakerCluster.IsIdle();
 

@@ -40,6 +40,7 @@ internal sealed record KnownRuns
     /// <param name="now">The current time.</param>
     public static KnownRuns Read(IHost host, Func<PatchModule?> readNewest, DateTimeOffset now)
     {
+        var (mon, stored) = (BackgroundQuery.Start(CrmMon.Ask), BackgroundQuery.Start(CibAdmin.QueryOurs));
         var notes = new List<string>();
         var own = ReadOwnRuns(notes, now);
         var local = Fact.Try(() => host.Node).OrNull() ?? own.LastOrDefault()?.Node;
@@ -47,7 +48,7 @@ internal sealed record KnownRuns
         CrmMon cluster;
         try
         {
-            (ours, cluster) = (CibAdmin.QueryOurs(), CrmMon.Ask());
+            (ours, cluster) = (stored.Await(), mon.Await());
         }
         catch (ToolFailedException e)
         {

@@ -44,11 +44,14 @@ internal sealed class Cib
     public static Cib Parse(TextReader text)
     {
         var cib = XmlText.Load(CibAdmin.Name, text)["cib"];
-        var configuration = cib?["configuration"];
-        var isComplete = configuration?["resources"] is not null && configuration["constraints"] is not null
-            && cib!["status"] is not null;
-        return isComplete ? new Cib(configuration!) : throw XmlText.Incomplete(CibAdmin.Name);
+        return Of(cib?["status"] is null ? null : cib["configuration"]);
     }
+
+    /// <exception cref="ToolFailedException">The section is incomplete.</exception>
+    public static Cib Of(XmlElement? configuration) =>
+        configuration?["resources"] is not null && configuration["constraints"] is not null
+            ? new Cib(configuration)
+            : throw XmlText.Incomplete(CibAdmin.Name);
 
     public CibResource? FindPrimitive(string id) => Primitives.FirstOrDefault(primitive => primitive.Id == id);
 

@@ -164,7 +164,20 @@ internal static class CibAdmin
         const string Holds = $"nvpair[@name='{HoldName}']";
         const string OurStandby = $"nvpair[@name='standby' and @value='{Standby.OurValue}']";
         const string Nodes = $"//nodes/node[instance_attributes/{Holds} or instance_attributes/{OurStandby}]";
-        var found = QueryPath($"{OurSets} or {Holds}] | {Nodes}");
+        return FindOurs(QueryPath($"{OurSets} or {Holds}] | {Nodes}"));
+    }
+
+    /// <summary>The same together with the rest of the configuration, which may be large.</summary>
+    public static (Ours Ours, Fact<Cib> Cib) QueryConfiguration()
+    {
+        var whole = QueryPath("/cib/configuration") is [var only] ? only : throw XmlText.Incomplete(Name);
+        var ours = FindOurs([.. whole["crm_config"].Children(), .. whole["nodes"].Children()]);
+        return (ours, Fact.Try(() => Cib.Of(whole)));
+    }
+
+    // Among these sets of properties and nodes.
+    private static Ours FindOurs(IReadOnlyList<XmlElement> found)
+    {
         var sets = found.Where(element => element.GetAttribute("id") is SetId or FirstReleaseSet.Id).ToList();
         var values = sets.SelectMany(set => FindPairs(set)).Select(ReadValue).ToList();
         var inOurStandby = found.Where(element => element.Name == "node")

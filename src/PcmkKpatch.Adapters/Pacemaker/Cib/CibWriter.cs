@@ -11,7 +11,7 @@ internal static class CibWriter
     private const int MostTries = 3;
 
     /// <summary>Reads this node's membership. Tests replace it, because a CIB in a file has no members.</summary>
-    public static Func<Membership> ReadMembership { get; set; } = AskCluster;
+    public static Func<Membership> ReadMembership { get; set; } = () => AskCluster(CrmNode.LocalName);
 
     /// <exception cref="ToolFailedException">The tool failed, or this node must not write.</exception>
     public static string Run(string tool, IReadOnlyList<string> arguments, Func<bool>? isStillWanted = null)
@@ -100,10 +100,11 @@ internal static class CibWriter
     public static bool HasJoined(string node) =>
         CibAdmin.Has($"/cib/status/node_state[@uname=\"{node}\" and (@join='member' or @remote_node='true')]");
 
-    private static Membership AskCluster()
+    /// <param name="readName">Gives the name of this node. A process that writes often asks for it only once.</param>
+    public static Membership AskCluster(Func<string> readName)
     {
         var hasQuorum = BackgroundQuery.Start(CrmNode.HasQuorum);
-        var node = CrmNode.LocalName();
+        var node = readName();
         var hasJoined = HasJoined(node);
         return new Membership(node, hasJoined, hasQuorum.Await() || CibAdmin.Has($"{Quorum} and @value='ignore']"));
     }

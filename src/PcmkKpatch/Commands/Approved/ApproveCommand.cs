@@ -16,18 +16,22 @@ internal static class ApproveCommand
 
     private static int Execute(NodePorts ports)
     {
-        var view = ports.Cluster.Read(asksDc: false);
-        var kernel = ports.Kernel.Read();
-        var quarantines = ports.Holds.ReadAll().OfPatches;
-        var histories = ports.Trials.ReadHistories();
-        var policy = ports.Forecast.Config().Policy.OrNull() ?? Parameters.Defaults;
+        var cluster = BackgroundQuery.Start(() => ports.Cluster.Read(asksDc: false));
+        var stored = BackgroundQuery.Start(CibAdmin.QueryConfiguration);
+        var packages = BackgroundQuery.Start(() => PackageList.Read(newestKernel: "").Digest);
+        var (kernel, view, (ours, cib)) = (ports.Kernel.Read(), cluster.Await(), stored.Await());
+        if (!cib.IsKnown(out var known, out var unreadable))
+            return Terminal.Refuse(unreadable);
+        var (config, quarantines) = (known.GetClusterConfig(), ours.Quarantines);
+        List<NodeHistory> histories = [.. ours.Histories.Select(NodeHistory.Parse).OfType<NodeHistory>()];
+        var policy = config.Policy.OrNull() ?? Parameters.Defaults;
         List<Issue> issues =
         [
-            .. ApprovalChecks.Check(view, ports.Tokens.Read(), histories, ports.Updates.Read()),
+            .. ApprovalChecks.Check(view, ours.Token, histories, ours.Update),
             .. ApprovalChecks.CheckServices(view, histories, policy, DateTimeOffset.UtcNow),
         ];
         var since = ApprovalChecks.FindSince(view);
-        if (issues.Count == 0 && (since is null || HasNewPackages(view)))
+        if (issues.Count == 0 && (since is null || HasNewPackages(view, packages.Await())))
         {
             issues.Add(Catalogue.ApproveUnfinished.With("a node has not published its packages yet") with
             {
@@ -35,7 +39,7 @@ internal static class ApproveCommand
             });
         }
 
-        var patch = FindPatch(ports, kernel);
+        var patch = FindPatch(ports, kernel, histories);
         if (patch.Unknown is { } unknown)
             issues.Add(Catalogue.ApproveUnfinished.With(unknown));
         if (quarantines.Any(bad => bad.Build == patch.OrNull()?.Build))
@@ -47,7 +51,7 @@ internal static class ApproveCommand
 
         var approval = new Approval
         {
-            Cluster = ports.Forecast.Config().Properties.GetValueOrDefault("cluster-name", ""),
+            Cluster = config.Properties.GetValueOrDefault("cluster-name", ""),
             Since = since!.Value,
             Kernel = kernel.Release,
             Patch = patch.OrNull(),
@@ -70,10 +74,10 @@ internal static class ApproveCommand
         new(InstalledPackage.IsName(bad.Patch) ? bad.Patch : "unknown", bad.Build);
 
     // A node only publishes its packages every hour.
-    private static bool HasNewPackages(ClusterView view) =>
-        PackageSet.Parse(view.Local?[AttributeNames.Packages])?.Digest != PackageList.Read(newestKernel: "").Digest;
+    private static bool HasNewPackages(ClusterView view, string digest) =>
+        PackageSet.Parse(view.Local?[AttributeNames.Packages])?.Digest != digest;
 
-    private static Fact<ApprovedPatch?> FindPatch(NodePorts ports, KernelView kernel)
+    private static Fact<ApprovedPatch?> FindPatch(NodePorts ports, KernelView kernel, List<NodeHistory> histories)
     {
         if (kernel.Patch(kernel.InForce) is not { } patch)
         {
@@ -83,15 +87,15 @@ internal static class ApproveCommand
         }
 
         return patch.BuildId is { } build
-            ? Fact.Known<ApprovedPatch?>(new(patch.Name, build, FindPackage(ports, build, kernel.Release)))
+            ? Fact.Known<ApprovedPatch?>(new(patch.Name, build, FindPackage(ports, build, kernel.Release, histories)))
             : Fact.Unknown<ApprovedPatch?>($"the kernel shows no build id for {patch.Name}");
     }
 
     // If a newer package has replaced it, the run may still know it.
-    private static string? FindPackage(NodePorts ports, string build, string release)
+    private static string? FindPackage(NodePorts ports, string build, string release, List<NodeHistory> histories)
     {
         var owner = HasRpm && ports.Copies.FindInstalled(build, release) is { } file ? Rpm.FindOwner(file.Path) : null;
-        var runs = ports.Trials.ReadHistories().SelectMany(history => history.Runs);
+        var runs = histories.SelectMany(history => history.Runs);
         return owner ?? runs.FirstOrDefault(run => run.Build == build && run.Package is not null)?.Package;
     }
 }

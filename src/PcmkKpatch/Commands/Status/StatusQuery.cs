@@ -146,16 +146,17 @@ internal sealed record ClusterQuery(
     {
         var mon = BackgroundQuery.Start(CrmMon.Ask);
         var quorum = BackgroundQuery.Start(CrmNode.HasQuorum);
-        var ours = BackgroundQuery.Start(CibAdmin.QueryOurs);
+        var stored = BackgroundQuery.Start(CibAdmin.QueryConfiguration);
         var name = BackgroundQuery.Start(node);
         var progress = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Progress));
         var lacks = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Lacks));
-        var config = BackgroundQuery.Start(() => Fact.Try(ReadConfig));
         return () =>
         {
             var view = PacemakerCluster.View(mon.Await(), name.Await(), quorum.Await(), isDcIdle: false);
-            var records = ours.Await();
-            var configured = config.Await();
+            var (records, cib) = stored.Await();
+            var configured = cib.IsKnown(out var known, out var why)
+                ? Fact.Try(known.GetClusterConfig)
+                : Fact.Unknown<ClusterConfig>(why);
             return new ClusterQuery(
                 View: view.WithStates(progress.Await()),
                 Token: records.Token,
