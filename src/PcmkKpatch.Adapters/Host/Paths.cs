@@ -125,9 +125,9 @@ internal static class Paths
     public const string Packages = "/var/cache/pcmk-kpatch";
 
     /// <summary>
-    /// Your list of the kernels that vendors support. It replaces the built-in list. The first line is
-    /// "supported-kernels 1". Each other line has the distribution, the first kernel, its architectures, the first
-    /// patch or "-", and the vendor, for example: el9 5.14.0-70.13.1 x86_64 - RHEL 9.
+    /// Your list of the kernels that vendors support. It replaces the built-in list. Each line has the distribution,
+    /// the first kernel, its architectures, the first patch or "-", and the vendor, for example:
+    /// el9 5.14.0-70.13.1 x86_64 - RHEL 9.
     /// </summary>
     public const string SupportedKernels = Configuration + "/supported-kernels";
 
