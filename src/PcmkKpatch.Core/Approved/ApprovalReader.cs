@@ -8,6 +8,9 @@ public sealed class ApprovalReader
 {
     private const string Kinds = "cluster, since, kernel, patch, rejected, package or end";
 
+    // A node has a few thousand packages.
+    private const int MostLines = 100_000;
+
     private readonly string? _running;
     private readonly Dictionary<string, string> _seen = [];
     private readonly HashSet<string> _rejectedBuilds = [];
@@ -26,7 +29,7 @@ public sealed class ApprovalReader
     private Approval ReadRows(string text)
     {
         var last = 1;
-        foreach (var row in Rows.Read(text))
+        foreach (var row in Rows.Read(text, MostLines))
         {
             last = row.Line;
             var words = string.Join(' ', row.Cells).Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);

@@ -14,8 +14,8 @@ internal sealed record Row(int Line, string[] Cells, bool IsTyped);
 /// </summary>
 internal static partial class Rows
 {
-    /// <summary>The limit for one row. It has room for a long remark.</summary>
-    public const int Longest = 8000;
+    // A row has room for a long remark.
+    private const int Longest = 8000;
 
     // The separator is known after this many characters.
     private const int Sample = 64 * 1024;
@@ -23,9 +23,11 @@ internal static partial class Rows
     // The values that we read are among the first words. After them, a comma belongs to a remark.
     private const int MostValues = 5;
 
-    /// <exception cref="FormatException">A row is too long, or has a wrong quote. It names the line.</exception>
-    public static IEnumerable<Row> Read(string text)
+    /// <exception cref="FormatException">It is beyond a limit, or has a wrong quote.</exception>
+    public static IEnumerable<Row> Read(string text, int mostLines)
     {
+        if (Math.Max(text.Count('\n'), text.Count('\r')) > mostLines)
+            throw new FormatException($"it has more than the limit of {mostLines} lines");
         var separators = AfterFirstCell().Matches(text[..Math.Min(text.Length, Sample)])
             .CountBy(match => match.Groups["separator"].Value[0]).ToList();
         var rows = separators.Count == 0 ? ReadLines(text) : ReadCsv(text, separators.MaxBy(count => count.Value).Key);

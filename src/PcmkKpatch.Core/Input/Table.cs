@@ -11,6 +11,10 @@ internal sealed class Table(string head, string[] keywords, params string[][] co
 {
     private const int LongestPlainNumber = 4;
 
+    // There are fewer CVEs than that.
+    private const int MostLines = 500_000;
+    private const int LastLineOfCaptions = 1000;
+
     /// <param name="text">The file's content.</param>
     /// <param name="add">
     /// Takes the cells of an entry. Returns what is wrong with them, or null. Without titles, it gets remarks too.
@@ -38,8 +42,9 @@ internal sealed class Table(string head, string[] keywords, params string[][] co
 
         // It is a caption if the titles follow it.
         FormatException? doubt = null;
-        foreach (var row in Rows.Read(text))
+        foreach (var row in Rows.Read(text, MostLines))
         {
+            var mayBeCaption = !hasEntry && titles is null && row.Line <= LastLineOfCaptions;
             if (IsHead(row))
             {
                 hasHead = true;
@@ -48,10 +53,10 @@ internal sealed class Table(string head, string[] keywords, params string[][] co
             {
                 (titles, doubt) = (found, null);
             }
-            else if (hasEntry || titles is not null || Array.Exists(row.Cells, MayBeValue))
+            else if (!mayBeCaption || Array.Exists(row.Cells, MayBeValue))
             {
                 var problem = add(titles?.Select(row) ?? WithoutComment(row));
-                if (problem is not null && (hasEntry || titles is not null))
+                if (problem is not null && !mayBeCaption)
                     throw doubt ?? Rows.Refuse(row.Line, problem);
                 doubt ??= problem is null ? null : Rows.Refuse(row.Line, problem);
                 hasEntry |= problem is null;

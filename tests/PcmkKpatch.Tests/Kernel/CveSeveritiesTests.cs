@@ -83,6 +83,15 @@ public sealed class CveSeveritiesTests
         Assert.That(error, Does.StartWith("line 2: the row is longer than 8000 characters"));
     }
 
+    [TestCase("\n", 500_001, "it has more than the limit of 500000 lines")]
+    [TestCase("a caption\n", 1_001, "line 1001: ")]
+    public void too_many_lines_are_refused(string line, int count, string why)
+    {
+        _ = CveSeverities.Parse(string.Concat(Enumerable.Repeat(line, count)) + "others low", out var error);
+
+        Assert.That(error, Does.StartWith(why));
+    }
+
     private static CveSeverities Parse(string lines)
     {
         var table = CveSeverities.Parse($"cve-severities 1\n{lines}\n", out var error);

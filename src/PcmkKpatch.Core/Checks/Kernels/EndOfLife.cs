@@ -19,6 +19,7 @@ public sealed class EndOfLife
 
     // "Sunday 31 May 2020".
     private const int MostWordsOfDate = 4;
+    private const int MostColumns = 20;
 
     private static readonly Table s_table = new(
         Head, [Kernel, Patch], ["kind", "type"], ["name", "release", "version", "module"],
@@ -117,7 +118,9 @@ public sealed class EndOfLife
             return $"{problem}. Write for example 2027-05-31";
         }
 
-        var others = remarks.Select((_, at) => ReadDate(remarks[at..], out var _));
+        // A date in another column or early in a remark may be the one that you mean.
+        var near = remarks[..Math.Min(remarks.Length, MostColumns)];
+        var others = near.Select((_, at) => ReadDate(near[at..], out var _));
         if (others.FirstOrDefault(date => date is not null && date != end) is { } other)
         {
             return $"the end can be {Dates.Write(end)} or {Dates.Write(other)}. Write the titles Kind, Name and End "
@@ -135,7 +138,8 @@ public sealed class EndOfLife
         for (var count = 1; count <= Math.Min(cells.Length, MostWordsOfDate); count++)
         {
             rest = cells[count..];
-            if (Dates.Read(string.Join(' ', cells[..count]), out _) is { } date)
+            var text = string.Join(' ', cells[..count]);
+            if (text.Any(char.IsAsciiDigit) && Dates.Read(text, out _) is { } date)
                 return date;
         }
 
