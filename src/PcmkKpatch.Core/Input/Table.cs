@@ -53,7 +53,7 @@ internal sealed class Table(string head, string[] keywords, params string[][] co
             {
                 (titles, doubt) = (found, null);
             }
-            else if (!mayBeCaption || Array.Exists(row.Cells, MayBeValue))
+            else if (!mayBeCaption || MayBeEntry(row))
             {
                 var problem = add(titles?.Select(row) ?? WithoutComment(row));
                 if (problem is not null && !mayBeCaption)
@@ -76,14 +76,21 @@ internal sealed class Table(string head, string[] keywords, params string[][] co
             : throw Rows.Refuse(row.Line, $"this version does not know the file's format; it knows: {head}");
     }
 
-    // The year in "Our list for 2026" is none.
-    private bool MayBeValue(string cell) => Array.Exists(cell.Split(' '), word =>
-        keywords.Contains(word, StringComparer.OrdinalIgnoreCase)
-        || (word.Any(char.IsDigit) && !(word.Length <= LongestPlainNumber && word.All(char.IsDigit))));
+    // Neither "Our list for 2026" nor "Type, Kernel, Date" is one.
+    private bool MayBeEntry(Row row)
+    {
+        static bool IsValue(string word) =>
+            word.Any(char.IsDigit) && !(word.Length <= LongestPlainNumber && word.All(char.IsDigit));
+        var words = string.Join(' ', row.Cells).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return IsKeyword(words[0]) || IsKeyword(words[^1]) || Array.Exists(words, IsValue);
+    }
+
+    private bool IsKeyword(string word) => keywords.Contains(word, StringComparer.OrdinalIgnoreCase);
 
     private Titles? FindTitles(Row row)
     {
-        if (row.Cells.FirstOrDefault(cell => cell.Length > 0)!.Any(char.IsDigit) || row.Cells.Any(IsEntryCell))
+        var first = row.Cells.First(cell => cell.Length > 0);
+        if (first.Any(char.IsDigit) || IsKeyword(first) || row.Cells.Any(IsEntryCell))
             return null;
         var places = new List<int[]>();
         // In this order, "CVE severity" is no longer a candidate for the column of CVEs.

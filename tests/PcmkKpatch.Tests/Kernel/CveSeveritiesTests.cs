@@ -28,6 +28,7 @@ public sealed class CveSeveritiesTests
     [TestCase("| CVE | Severity |\n|---|---|\n| CVE-2025-21756 | important |")]
     [TestCase("CVE-2025-1234\t\tlow\n\tCVE-2025-21756 \t important")]
     [TestCase("CVE-2025-1234,low\nCVE-2025-21756 important because of a, b")]
+    [TestCase("others important if a CVE has no severity")]
     [TestCase("Our list for 2026\nCVE-2025-21756 important the CVE severity")]
     public void an_ordinary_spelling_means_the_same(string text)
     {

@@ -22,7 +22,7 @@ public sealed class EndOfLife
     private const int MostColumns = 20;
 
     private static readonly Table s_table = new(
-        Head, [Kernel, Patch], ["kind", "type"], ["name", "release", "version", "module"],
+        Head, [Kernel, Patch], ["kind", "type"], ["name", "release", "version", "module", Kernel],
         ["end", "ends", "EOL", "until", "last day", "expires"]);
 
     private readonly Dictionary<(string Kind, string Name), DateOnly> _ends;

@@ -79,6 +79,7 @@ public sealed class EndOfLifeTests
     [TestCase("kernel /boot/vmlinuz-5.14.0-427.13.1.EL9_4.X86_64 31 May 2027 old one", true)]
     [TestCase("Kind,Name,Released,End\nkernel,5.14.0-427.13.1.el9_4,2020-04-30,2027-05-31", true)]
     [TestCase("End date;Release date;Type;Name\n\"May 31, 2027\";2020-04-30;kernel;5.14.0-427.13.1", true)]
+    [TestCase("Type,Kernel,Date\nkernel,5.14.0-427.13.1,2027-05-31", true)]
     [TestCase("Kind Name End\nkernel 5.14.0-427.13.1 31 May 2027", true)]
     [TestCase("kernel 5.14.0-427.13 2027-05-31", false)]
     [TestCase("kernel 5.14.0-427.13.1.el9_4.ppc64le 2027-05-31", false)]
