@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using CliWrap;
@@ -40,7 +39,7 @@ internal sealed class ProgramCall
             var failure = call.Wait(Tool.Describe(path, arguments, environment), limit, mustEnd);
             return (failure, call.DescribeOutput());
         }
-        catch (Exception e) when (e is Win32Exception or ToolFailedException)
+        catch (Exception e) when (e is ToolFailedException || Tool.IsFailureToRun(e))
         {
             return ((e as ToolFailedException)?.Reason ?? e.GetBaseException().Message, "");
         }

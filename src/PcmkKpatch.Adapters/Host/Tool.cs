@@ -30,7 +30,7 @@ internal sealed record ToolAnswer(int ExitCode, ArraySegment<byte> Bytes, string
 }
 
 /// <summary>
-/// The only place that starts a process. A tool is found in fixed folders and runs without a shell, in a clean
+/// Starts processes. A tool is found in fixed folders and runs without a shell, in a clean
 /// environment, in the folder / and with standard input closed. At the deadline it is killed with its children. If it
 /// cannot be killed, we stop waiting for it. Every failure is a <see cref="ToolFailedException"/>.
 /// </summary>
@@ -110,7 +110,7 @@ internal static class Tool
             // CliWrap would wait for its end forever.
             throw Failure(null, $"{NoAnswer(limit)}, and it cannot be killed", tooSlow: true);
         }
-        catch (Exception e) when (e is Win32Exception or IOException or CliWrapException or InvalidOperationException)
+        catch (Exception e) when (IsFailureToRun(e))
         {
             // CliWrap's own message only refers to the exception inside of it.
             throw Failure(null, e.GetBaseException().Message);
@@ -127,6 +127,10 @@ internal static class Tool
         CliWrap.Cli.Wrap(Find(name) ?? throw new ToolFailedException(name, null, "not installed on this node"))
             .WithArguments(arguments).WithValidation(CommandResultValidation.None)
             .WithEnvironmentVariables(ChangesToOurs(environment)).WithWorkingDirectory("/");
+
+    /// <summary>CliWrap could not start the process, or could not read its output.</summary>
+    public static bool IsFailureToRun(Exception e) =>
+        e is Win32Exception or IOException or CliWrapException or InvalidOperationException;
 
     /// <summary>.NET and shells report a death by signal as 128 + signal. Null for any other exit code.</summary>
     public static string? DescribeSignal(int exitCode) =>

@@ -13,6 +13,12 @@ echo "$1 $PCMK_KPATCH_TASK $PCMK_KPATCH_VERDICT $(crm_standby --query --quiet)" 
 [ ! -e "/etc/fail-$1" ] || { echo "no snapshot was taken"; exit 7; }
 """
 
+NOISY_HOOK = """#!/bin/sh
+sleep 3000 &
+head -c 200M /dev/zero | tr '\\0' .
+grep VmHWM /proc/$PPID/status >>/var/log/calls
+"""
+
 # A repository with one package. Its script notes whether the cluster runs, and fails on demand.
 OFFER = """set -e
 mkdir -p /srv/app/DEBIAN /srv/debs && cd /srv/debs
@@ -74,6 +80,22 @@ def test_each_run_makes_four_calls_and_the_plan_makes_none(rollout):
 
     expected = ["before-drain patch undecided off", "drained patch undecided y", "before-return patch patched y", "after-return patch patched off"]
     assert [take_calls(lab, index) for index in (1, 2)] == [expected] * 2
+
+
+def test_a_hook_may_leave_a_daemon_and_print_any_amount(rollout):
+    lab = rollout.lab
+    for index in rollout.nodes:
+        lab.on(index, "cat >/usr/local/sbin/hook", stdin=NOISY_HOOK)
+    try:
+        rollout.install_patch()
+        rollout.wait_done()
+    finally:
+        for index in rollout.nodes:
+            lab.on(index, "cat >/usr/local/sbin/hook", stdin=HOOK)
+
+    for index in rollout.nodes:
+        peaks = [int(line.split()[1]) for line in take_calls(lab, index)]
+        assert len(peaks) == 4 and max(peaks) < 150_000, "the worker's memory in kB"
 
 
 def test_a_call_that_fails_halts_the_rollout_with_its_last_line(rollout):
