@@ -1,3 +1,4 @@
+using PcmkKpatch.Tests;
 using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Pacemaker;
@@ -15,6 +16,19 @@ internal sealed class SimulatedClusterTests
 
         Assert.That(cluster.Apply(copy => copy.SetStandby(node)), Is.Not.Null.And.Not.Empty);
     }
+
+    [Test]
+    public void a_simulation_that_outlasts_the_budget_is_ended_and_is_no_failure() => MountNamespace.Run(
+        () =>
+        {
+            var file = Sources.Path("tests/PcmkKpatch.ToolTests/Cibs/rollouts/two-nodes.xml");
+            var cib = new CibDocument(File.ReadAllBytes(file));
+            Shell.WriteProgram("/usr/sbin/crm_simulate", "exec sleep 600");
+            using var cluster = new SimulatedCluster(cib, [], new SimulationBudget(0, TimeSpan.FromSeconds(2)));
+
+            Assert.That(cluster.Apply(copy => copy.SetStandby("node1")), Is.Null);
+        },
+        "/usr/sbin");
 
     [Test]
     public void without_time_the_runs_are_estimated_from_single_drains()
