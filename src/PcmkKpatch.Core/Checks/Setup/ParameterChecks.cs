@@ -29,6 +29,7 @@ public static class ParameterChecks
         foreach (var (name, value) in agent.Parameters)
         {
             var remove = $"pcs resource update {agent.Id.AsWord()} {name.AsWord()}=";
+            string Replace(string today) => today.Length == 0 ? remove : remove + today.AsWord();
             if (s_metaAttributes.Contains(name))
             {
                 var move = $"pcs resource meta {agent.Whole.AsWord()} {name.AsWord()}={value.AsWord()} && " + remove;
@@ -38,7 +39,7 @@ public static class ParameterChecks
             {
                 yield return Catalogue.AgentParameter.With(string.Join("; ", errors), remove);
             }
-            else if (Stored.FormerParameters.Check(name, value, today => remove + today.AsWord()) is { } former)
+            else if (Stored.FormerParameters.Check(name, value, Replace) is { } former)
             {
                 yield return former;
             }
