@@ -64,7 +64,7 @@ class Rollout:
         elif self._parameters != parameters:
             self.change(**{**dict.fromkeys(self._parameters, ""), **parameters})
 
-    def install_patch(self, nodes=None, **how):
+    def install_patch(self, nodes: list | None = None, **how):
         """Installs a patch on the nodes that is newer than all earlier ones."""
         if nodes:
             self.name_next(nodes[0])
