@@ -58,7 +58,7 @@ public sealed record Notice(Event Event, string Node, string Why)
 
 /// <summary>
 /// Everything that an administrator should know. rpm/dist/usr/lib/systemd/catalog/pcmk-kpatch.catalog explains each
-/// event, docs/monitoring.md lists them, and pcmk-kpatch(8) has these sentences.
+/// event, docs/reference.md lists them, and pcmk-kpatch(8) has these sentences.
 /// </summary>
 /// <param name="Id">Its MESSAGE_ID in systemd's journal. It never changes and is never reused.</param>
 /// <param name="Name">Its name, for the program that the parameter notify names. It never changes.</param>
@@ -68,7 +68,7 @@ public sealed record Notice(Event Event, string Node, string Why)
 /// </param>
 public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts = false)
 {
-    /// <summary>A run has the token and all checks have passed. It now starts to change the node.</summary>
+    /// <summary>All checks of a run have passed. It now starts to change the node.</summary>
     public static readonly Event RunStarted = new(
         "78c36b3067b94abaa71ac1cdfdc7e963", "run-started", NoticeLevel.Information);
 
@@ -127,7 +127,7 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
         "5a017df744ac419cbc6507e5544f105f", "node-crashed", NoticeLevel.Error);
 
     /// <summary>
-    /// A node crashed while a patch was on probation. No node loads this patch again until you allow it.
+    /// A node crashed soon after it had loaded a patch. No node loads this patch again until you allow it.
     /// </summary>
     public static readonly Event PatchQuarantined = new(
         "04e290b59f2144baab7b342435d5918b", "patch-quarantined", NoticeLevel.Error);
@@ -180,7 +180,7 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event AbortRequested = new(
         "011990a103104869b78e729fc7b52242", "abort-requested", NoticeLevel.Notice);
 
-    /// <summary>An administrator took the token from a node that is down.</summary>
+    /// <summary>An administrator ended the wait for a node that is down.</summary>
     public static readonly Event TokenReleased = new(
         "bcd35eb331fc41bdbeb42481555644b8", "token-released", NoticeLevel.Notice);
 

@@ -5,7 +5,7 @@ namespace PcmkKpatch.Core.Runs;
 /// Every phase may therefore run twice, and makes at most one change. A run takes them in this order, and files store
 /// their names. docs/design.md has a diagram.
 /// </summary>
-/// <remarks>"make reference" writes these sentences to docs/reference.md.</remarks>
+/// <remarks>"make reference" writes these sentences to pcmk-kpatch(8).</remarks>
 public enum Phase
 {
     /// <summary>Waits until the cluster is ready and the token is free, then takes the token.</summary>
@@ -103,7 +103,7 @@ public static class Phases
 }
 
 /// <summary>How a run ended, or will end.</summary>
-/// <remarks>"make reference" writes these sentences to docs/reference.md.</remarks>
+/// <remarks>"make reference" writes these sentences to pcmk-kpatch(8).</remarks>
 public enum Verdict
 {
     /// <summary>The run has not failed or succeeded yet.</summary>

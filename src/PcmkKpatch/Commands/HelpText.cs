@@ -11,9 +11,9 @@ internal sealed class HelpText : SynchronousCommandLineAction
 
     private static readonly (CommandGroup Group, string Title)[] s_groups =
     [
-        (CommandGroup.Look, "Look (changes nothing):"),
-        (CommandGroup.Act, "Act:"),
-        (CommandGroup.Support, "For scripts and support:"),
+        (CommandGroup.Everyday, "Everyday:"),
+        (CommandGroup.Trouble, "If something has gone wrong:"),
+        (CommandGroup.Other, "Others:"),
     ];
 
     public override int Invoke(ParseResult parseResult)
@@ -27,6 +27,8 @@ internal sealed class HelpText : SynchronousCommandLineAction
             else
                 new HelpAction { MaxWidth = Width }.Invoke(parseResult);
             output.WriteLine($"Example:\n  {command.Example}");
+            if (Explanations.Find(command.Name) is [_, ..] details)
+                output.WriteLine($"\nDetails:\n{string.Join("\n\n", details.Select(Indent))}");
         }
         else
         {
@@ -50,7 +52,11 @@ internal sealed class HelpText : SynchronousCommandLineAction
             """
 
             Options and an example of each command: pcmk-kpatch COMMAND --help
+            What the id at the end of a message means: pcmk-kpatch check --explain ID
             Exit codes: 0 nothing for you to do, 1 not determined or not done, 2 you must act
             """);
     }
+
+    private static string Indent(string paragraph) =>
+        string.Join('\n', PlainText.Wrap(paragraph, Width - 2).Select(line => $"  {line}"));
 }

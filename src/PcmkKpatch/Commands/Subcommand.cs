@@ -18,9 +18,9 @@ internal static class Exit
 /// <summary>The section of the help that lists a command.</summary>
 internal enum CommandGroup
 {
-    Look,
-    Act,
-    Support,
+    Everyday,
+    Trouble,
+    Other,
 
     /// <summary>Only systemd and the package call it, so the help does not show it.</summary>
     Internal,
@@ -42,7 +42,8 @@ internal sealed class Subcommand : Command
         foreach (var argument in symbols.OfType<Argument>())
             Add(argument);
         static IEnumerable<string> Typed(ParseResult parsed) => parsed.Tokens.Select(token => token.Value);
-        SetAction(parsed => NeedsRoot && !Posix.IsRoot
+        bool IsForAll(ParseResult parsed) => OptionForAll is { } option && IsGiven(parsed.CommandResult, option);
+        SetAction(parsed => NeedsRoot && !Posix.IsRoot && !IsForAll(parsed)
             ? Terminal.Refuse($"only root can do this. Type: sudo pcmk-kpatch {Typed(parsed).AsWords()}")
             : run(parsed));
     }
@@ -55,6 +56,9 @@ internal sealed class Subcommand : Command
     public required string Example { get; init; }
 
     public bool NeedsRoot { get; init; } = true;
+
+    /// <summary>With this option, any user may run the command.</summary>
+    public Option? OptionForAll { get; init; }
 
     /// <summary>An option without a value.</summary>
     public static Option<bool> Flag(string name, string help) =>

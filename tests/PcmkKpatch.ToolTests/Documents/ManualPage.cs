@@ -5,7 +5,7 @@ using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Documents;
 
-/// <summary>rpm/dist/usr/share/man/man8/pcmk-kpatch.8.in, made from what the program declares.</summary>
+/// <summary>The manual pages in rpm/dist, made from what the program declares.</summary>
 internal static partial class ManualPage
 {
     private const string Head =
@@ -45,6 +45,20 @@ internal static partial class ManualPage
 
         """;
 
+    private const string HeadOfIssues =
+        """
+        .\" "make reference" writes this file. "make install" fills in the words between at signs.
+        .TH PCMK-KPATCH-ISSUES 7 "@RELEASED@" "pcmk-kpatch @VERSION@" "System Administration"
+        .SH NAME
+        pcmk-kpatch-issues \- what the id in a message of pcmk-kpatch means
+        .SH DESCRIPTION
+        .B pcmk-kpatch check \-\-explain
+        .I ID
+        prints one of these entries.
+        A real message has names in the place of the words in braces.
+
+        """;
+
     private const string Tail =
         """
         .TP
@@ -66,10 +80,8 @@ internal static partial class ManualPage
         .TP
         .I @sharedir@
         All documents, alert rules for Prometheus, and a dashboard for Grafana.
-        .TP
-        .I @sharedir@/docs/reference.md
-        All issues, the phases of a run, the verdicts with which it can end, and the internal files.
         .SH SEE ALSO
+        .BR pcmk-kpatch-issues (7),
         .BR ocf_pcmk_kpatch (7),
         .BR kpatch (1),
         .BR pcs (8),
@@ -87,9 +99,26 @@ internal static partial class ManualPage
             ("1", "It could not be determined or not be done. The reason is on standard error."),
             ("2", "You must act. The command says how."),
         ]);
-        AddList(page, "EVENTS", Reference.Events());
+        AddList(page, "EVENTS", Reference.Events().Select(one => (one.Event.Name, one.Summary)));
+        AddList(page, "VERDICTS", Enum.GetValues<Verdict>().Except([Verdict.Undecided]).Select(verdict =>
+            (verdict.Word(), Reference.SummaryOf(verdict) + (verdict.Halts() ? " The rollout halts." : ""))));
+        AddList(page, "PHASES", Enum.GetValues<Phase>().Select(phase => (phase.Word(), Reference.SummaryOf(phase))));
+        AddList(page, "NODE ATTRIBUTES", Reference.Constants(typeof(AttributeNames)));
         AddList(page, "FILES", Reference.Constants(typeof(Paths)).Where(file => IsForAdministrators(file.Value)));
         return page.Append(Tail).ToString();
+    }
+
+    public static string OfIssues()
+    {
+        var page = new StringBuilder(HeadOfIssues);
+        foreach (var kind in Catalogue.All)
+        {
+            page.Append(".SS ").Append(Escape(kind.Id)).Append('\n');
+            foreach (var (head, text) in IssueEntry.Of(kind))
+                AddItem(page, head, text);
+        }
+
+        return page.Append(".SH SEE ALSO\n.BR pcmk-kpatch (8)\n").ToString();
     }
 
     private static void AddCommands(StringBuilder page)
@@ -108,6 +137,8 @@ internal static partial class ManualPage
             }
 
             page.Append(".PP\nExample:\n.B ").Append(Escape(command.Example)).Append('\n');
+            foreach (var paragraph in Explanations.Find(command.Name))
+                page.Append(".PP\n").Append(Sentences(paragraph));
         }
     }
 

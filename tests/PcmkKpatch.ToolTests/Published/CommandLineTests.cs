@@ -43,6 +43,33 @@ internal sealed class CommandLineTests : IDisposable
         Assert.That(answer.Output, Does.Contain(words.Contains("status") ? "pcmk-kpatch status --watch" : "  status "));
     }
 
+    // A message has its id in parentheses, and people copy them too.
+    [TestCase("kernel.no-patches")]
+    [TestCase("(kernel.no-patches)")]
+    public void an_issue_is_explained_without_root_and_without_a_cluster(string typed)
+    {
+        var answer = _box.Run([.. s_asNobody, _box.Program, "check", "--explain", typed]);
+        Assert.That((answer.ExitCode, answer.Errors), Is.EqualTo((0, "")), answer.ToString());
+        Assert.That(
+            answer.Output,
+            Does.StartWith($"kernel.no-patches\nSays     {Catalogue.Find("kernel.no-patches").Why}\n")
+                .And.Contain("Effect   it is a warning").And.Contain("pcmk-kpatch update"));
+        Assert.That(_box.Left(), Is.Empty);
+    }
+
+    [Test]
+    public void without_an_id_all_issues_are_listed() => Assert.That(
+        _box.Verb("check", "--explain").Output.TrimEnd('\n').Split('\n').Select(line => line.Split(' ')[0]),
+        Is.EqualTo(Catalogue.All.Select(kind => kind.Id)));
+
+    [Test]
+    public void a_mistyped_id_is_refused_with_the_nearest_one()
+    {
+        var answer = _box.Verb("check", "--explain", "kernel.no-patchs");
+        Assert.That((answer.ExitCode, answer.Output), Is.EqualTo((1, "")), answer.ToString());
+        Assert.That(answer.Errors, Does.Contain("Did you mean kernel.no-patches?"));
+    }
+
     // As bash calls it: the program, the word and the word before.
     [TestCase("pcmk-kpatch re", "rehearse release report resume")]
     [TestCase("pcmk-kpatch quarantine --c", "--clear")]

@@ -4,7 +4,7 @@ namespace PcmkKpatch.Commands;
 internal static class ApproveCommand
 {
     public static Subcommand Define(Services services) => new(
-        CommandGroup.Look, "approve", "print what this cluster has run successfully", [],
+        CommandGroup.Other, "approve", "print what this cluster has run successfully", [],
         _ => services.Preview((ports, _) => Execute(ports)))
     {
         Description = "Prints the kernel, the live patch and the packages of this cluster, since when it has run them, "

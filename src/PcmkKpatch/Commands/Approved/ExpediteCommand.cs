@@ -7,7 +7,7 @@ internal static class ExpediteCommand
     {
         var yes = Subcommand.Flag("--yes", "Do not ask, if the approved file needs an update");
         return new(
-            CommandGroup.Act, "expedite", "let the newest patch or approved file skip min_age", [yes],
+            CommandGroup.Other, "expedite", "let the newest patch or approved file skip min_age", [yes],
             parsed => services.Preview((ports, _) => Execute(services, ports, parsed.GetValue(yes))))
         {
             Description = "For an urgent fix: the patch or the approved file that waits for min_age on this node need "

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Diagnostics;
 
 namespace PcmkKpatch.Commands;
@@ -12,16 +13,23 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
     {
         var all = Subcommand.Flag("--all", "Also show the notes that need no action, and when each node was checked");
         var json = Subcommand.Json();
-        return new(
-            CommandGroup.Look, "check", "whether the cluster is set up correctly for a rollout", [all, json],
-            parsed => Execute(services, parsed.GetValue(json) ? null : new CheckText(parsed.GetValue(all))))
+        var explain = Subcommand.Text("--explain", "ID", "Only say what that id means; without an id, list all");
+        explain.Arity = ArgumentArity.ZeroOrOne;
+        int Run(ParseResult parsed) => parsed.GetResult(explain) is null
+            ? Execute(services, parsed.GetValue(json) ? null : new CheckText(parsed.GetValue(all)))
+            : IssueEntry.Print(parsed.GetValue(explain));
+        var command = new Subcommand(
+            CommandGroup.Everyday, "check", "whether the cluster is set up correctly for a rollout",
+            [all, json, explain], Run)
         {
             Description = "Checks the agent, the cluster and all nodes, and shows the command that fixes each problem. "
                 + "The other nodes check themselves every hour. If their agent has just been started, it shows "
                 + "what it knows, and waits up to 30 seconds for them. Exit code 2 means that there are errors; with "
                 + "warnings only it is 0.",
             Example = "pcmk-kpatch check",
+            OptionForAll = explain,
         };
+        return command.Alone(explain, all, json);
     }
 
     // Without a text, it prints JSON.

@@ -6,7 +6,7 @@ namespace PcmkKpatch.Commands;
 internal sealed class AbortCommand(ITokenStore tokens, IHost host)
 {
     public static Subcommand Define(Services services) => new(
-        CommandGroup.Act, "abort", "stop the run on this node and return the node to service", [],
+        CommandGroup.Trouble, "abort", "stop the run on this node and return the node to service", [],
         _ => new AbortCommand(services.Tokens, services.Host).Execute())
     {
         Description = "Ends the run on this node: removes a patch that is not in force yet, keeps one that is in "
@@ -24,7 +24,7 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
         // Earlier messages can have advice that is wrong now.
         var (since, shown) = (DateTimeOffset.UtcNow, WorkerFollower.SkipPast());
         if (!plan.WritesRequest)
-            return FollowWorker(since, shown, "The token is released as soon as the worker continues");
+            return FollowWorker(since, shown, "The run ends as soon as the worker continues");
 
         Files.WriteDurably(Paths.Abort, Encoding.UTF8.GetBytes(Caller.Name));
         var phase = entry.Run is { } run ? $" in phase {run.Phase.Word()}" : "";

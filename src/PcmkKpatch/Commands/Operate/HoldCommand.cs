@@ -14,7 +14,7 @@ internal sealed class HoldCommand(IHost host)
         var reason = Subcommand.Text("--reason", "TEXT", "Why. pcmk-kpatch status shows it");
         var clear = Subcommand.Flag("--clear", "Remove the hold");
         var command = new Subcommand(
-            CommandGroup.Act, "hold", "keep a node, or all nodes, from being patched; or list the holds",
+            CommandGroup.Everyday, "hold", "keep a node, or all nodes, from being patched; or list the holds",
             [all, until, reason, clear, node],
             parsed =>
             {

@@ -1,16 +1,16 @@
 namespace PcmkKpatch.Commands;
 
-/// <summary>pcmk-kpatch quarantine: the patches that were on probation when a node crashed.</summary>
+/// <summary>pcmk-kpatch quarantine: the patches after whose load a node has crashed.</summary>
 internal static class QuarantineCommand
 {
     public static Subcommand Define(Services services)
     {
         var clear = Subcommand.Flag("--clear", "Allow these patches again");
         return new(
-            CommandGroup.Act, "quarantine", "list or clear the patches that crashed a node", [clear],
+            CommandGroup.Trouble, "quarantine", "list or clear the patches that crashed a node", [clear],
             parsed => Execute(services.Host, parsed.GetValue(clear)))
         {
-            Description = "Lists the patches that were on probation when a node crashed. No node of the cluster loads "
+            Description = "Lists the patches after whose load a node has crashed. No node of the cluster loads "
                 + "them until you clear them, on any node.",
             Example = "pcmk-kpatch quarantine --clear",
         };

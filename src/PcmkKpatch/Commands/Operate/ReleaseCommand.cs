@@ -8,11 +8,11 @@ internal sealed class ReleaseCommand(ICluster cluster, ITokenStore tokens, IHost
         var confirm = Subcommand.Text(
             "--confirm", "NODE", "Confirm that NODE is powered off, if the cluster does not know it");
         return new(
-            CommandGroup.Act, "release", "take the token from a node that crashed and will not come back", [confirm],
+            CommandGroup.Trouble, "release", "stop waiting for a node that crashed and will not come back", [confirm],
             parsed => new ReleaseCommand(services.Cluster, services.Tokens, services.Host)
                 .Execute(parsed.GetValue(confirm)))
         {
-            Description = "Takes the rollout's token from a node that crashed during patching and will not come back. "
+            Description = "Ends the wait for a node that crashed during patching and will not come back. "
                 + "The rollout is halted then; pcmk-kpatch status says how to continue.",
             Example = "pcmk-kpatch release --confirm node3",
         };
@@ -40,13 +40,13 @@ internal sealed class ReleaseCommand(ICluster cluster, ITokenStore tokens, IHost
         }
 
         if (!tokens.Swap(token, plan.Next))
-            return Terminal.Refuse("the token has just changed. Look at pcmk-kpatch status, and try again");
+            return Terminal.Refuse("the rollout has just changed. Look at pcmk-kpatch status, and try again");
 
-        var done = $"the token was taken from {holder}, and the rollout is halted";
+        var done = $"the other nodes no longer wait for {holder}, and the rollout is halted";
         var why = OperatorRules.DescribeRelease(token, confirmed);
         OperatorAction.Announce(host, Event.TokenReleased, $"{done}: {by}, {why}");
         Terminal.Print(done);
-        Terminal.Print($"If {holder} comes back, it finishes its own run and leaves the token alone.");
+        Terminal.Print($"If {holder} comes back, it only finishes its own run.");
         Terminal.Print("When it is back, or removed from the cluster, see how to continue: pcmk-kpatch status");
         return Exit.NothingToDo;
     }

@@ -4,7 +4,7 @@ namespace PcmkKpatch.Commands;
 internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
 {
     public static Subcommand Define(Services services) => new(
-        CommandGroup.Act, "resume", "allow the rollout to begin, or to continue after a halt", [],
+        CommandGroup.Everyday, "resume", "allow the rollout to begin, or to continue after a halt", [],
         _ => new ResumeCommand(services.Tokens, services.Host).Execute())
     {
         Description = "Allows the first rollout, or lets a halted one continue on all nodes. Run it on any node after "
@@ -26,7 +26,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
         if (plan.Cancels is { } request)
             RehearseCommand.Cancel(request);
         if (!tokens.Swap(token, plan.Next))
-            return Terminal.Refuse("the token has just changed. Look at pcmk-kpatch status, and try again");
+            return Terminal.Refuse("the rollout has just changed. Look at pcmk-kpatch status, and try again");
         return token is null ? ReportFirst() : ReportResumed(token);
     }
 

@@ -28,7 +28,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         var node = Subcommand.Text("--node", "NODE", "Only this node");
         var json = Subcommand.Json();
         return new(
-            CommandGroup.Look, "plan", "what would happen if a rollout began now", [node, json],
+            CommandGroup.Everyday, "plan", "what would happen if a rollout began now", [node, json],
             parsed => Execute(services, parsed.GetValue(node), parsed.GetValue(json)))
         {
             Description = "Shows on which nodes a patch is due, what prevents a rollout, and which resources would "

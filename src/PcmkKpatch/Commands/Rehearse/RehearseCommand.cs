@@ -18,7 +18,7 @@ internal sealed class RehearseCommand(ICluster cluster, ITokenStore tokens, Func
         var cancel = Subcommand.Flag("--cancel", "Cancel it. A node that is in it returns to service");
         var json = Subcommand.Json();
         var command = new Subcommand(
-            CommandGroup.Act, "rehearse", "go through a whole rollout without loading the patch",
+            CommandGroup.Everyday, "rehearse", "go through a whole rollout without loading the patch",
             [node, yes, follow, cancel, json],
             parsed =>
             {

@@ -57,7 +57,7 @@ internal sealed partial class CollectCommand(IHost host, IKernel kernel)
         var output = Subcommand.Text(
             "--output", Subcommand.File, "The archive, in a folder of root. With -, its parts are printed");
         return new(
-            CommandGroup.Support, "collect", "make an archive for a support case, without secrets", [output],
+            CommandGroup.Trouble, "collect", "make an archive for a support case", [output],
             parsed => new CollectCommand(services.Host, services.Kernel).Execute(parsed.GetValue(output)))
         {
             Description = "Makes one archive for a support case: status, check, the journal, the configuration of the "

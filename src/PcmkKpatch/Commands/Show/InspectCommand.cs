@@ -19,7 +19,7 @@ internal sealed class InspectCommand(IKernel kernel)
         var file = Subcommand.Word(Subcommand.File, "The patch: a kernel module (.ko)");
         file.Arity = ArgumentArity.ExactlyOne;
         return new(
-            CommandGroup.Look, "inspect", "what a patch file is, and whether this node would load it", [json, file],
+            CommandGroup.Other, "inspect", "what a patch file is, and whether this node would load it", [json, file],
             parsed => new InspectCommand(services.Kernel).Execute(parsed.GetValue(file)!, parsed.GetValue(json)))
         {
             Description = "Shows what a patch is, and what on this node would refuse it. Loads nothing. "
@@ -140,7 +140,7 @@ internal sealed class InspectCommand(IKernel kernel)
             Print("Here", HereText(report));
             Print("Quarantine", report.Quarantined switch
             {
-                true => "this node failed while the patch was on probation",
+                true => "this node failed soon after it had loaded the patch",
                 false => "no",
                 null => "not known: try again as root",
             });

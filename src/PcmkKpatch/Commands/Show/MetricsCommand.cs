@@ -17,7 +17,7 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
             "--textfile", Subcommand.File, $"Write them to FILE for node_exporter (default: {DefaultFile})");
         file.Arity = ArgumentArity.ZeroOrOne;
         return new(
-            CommandGroup.Support, "metrics", "metrics of this node and its cluster for Prometheus", [file],
+            CommandGroup.Other, "metrics", "metrics of this node and its cluster for Prometheus", [file],
             parsed =>
             {
                 var command = new MetricsCommand(services.Kernel, services.Host);

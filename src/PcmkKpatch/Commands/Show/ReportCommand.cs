@@ -11,7 +11,7 @@ internal sealed class ReportCommand(IHost host, IKernel kernel)
         var json = Subcommand.Json();
         var html = Subcommand.Text("--html", Subcommand.File, "Write a page for a browser; - is standard output");
         var command = new Subcommand(
-            CommandGroup.Look, "report", "what past rollouts did on each node", [since, json, html, run],
+            CommandGroup.Everyday, "report", "what past rollouts did on each node", [since, json, html, run],
             parsed =>
             {
                 var command = new ReportCommand(services.Host, services.Kernel);

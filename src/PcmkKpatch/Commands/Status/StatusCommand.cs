@@ -22,7 +22,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
                 result.AddError($"'{word}' is not a number of seconds from 1 to 3600");
         });
         var command = new Subcommand(
-            CommandGroup.Look, "status", "every node, the rollout, and what to do next", [json, watch],
+            CommandGroup.Everyday, "status", "every node, the rollout, and what to do next", [json, watch],
             parsed =>
             {
                 if (parsed.GetResult(watch) is null)

@@ -63,7 +63,7 @@ internal static class UpdateCommand
     {
         Symbol[] ofRequest = [s_security, s_undo, s_hook, s_reboot, s_at, s_yes, s_wait, s_json];
         var command = new Subcommand(
-            CommandGroup.Act, "update", "update the packages of all nodes, one node at a time",
+            CommandGroup.Everyday, "update", "update the packages of all nodes, one node at a time",
             [.. ofRequest, s_cancel, s_repair, s_packages], parsed => Execute(services, parsed))
         {
             Description = "Shows which packages dnf would install, which kernel would run, and what fails over, and "

@@ -100,7 +100,7 @@ internal sealed class InspectTests : IDisposable
         Assert.That(answer.ExitCode, Is.EqualTo(2), answer.ToString());
         Assert.That(
             answer.Output,
-            Does.Contain("Quarantine  this node failed while the patch was on probation\n")
+            Does.Contain("Quarantine  this node failed soon after it had loaded the patch\n")
                 .And.Contain("(patch.quarantined)\n  To do     "));
     }
 

@@ -1,0 +1,57 @@
+namespace PcmkKpatch.Commands;
+
+/// <summary>pcmk-kpatch check --explain: what an issue means. pcmk-kpatch-issues(7) has the same entries.</summary>
+internal static class IssueEntry
+{
+    private const int Indent = 9;
+
+    /// <param name="typed">An id. Null for the list of all.</param>
+    public static int Print(string? typed)
+    {
+        if (typed is null)
+        {
+            foreach (var kind in Catalogue.All)
+                Terminal.Print($"{kind.Id,-30} {kind.Why}");
+            return Exit.NothingToDo;
+        }
+
+        // A message has its id in parentheses.
+        var (name, ids) = (typed.Trim('(', ')', ' '), Catalogue.All.Select(kind => kind.Id).ToList());
+        if (Names.Find(name, ids) is not { } id)
+        {
+            var hint = Names.FindNearest(name, ids) is { } near ? $"Did you mean {near}? " : "";
+            return Terminal.Refuse($"no issue has the id {name}. {hint}For the list: pcmk-kpatch check --explain");
+        }
+
+        Terminal.Print(id);
+        foreach (var (head, text) in Of(Catalogue.Find(id)))
+            TerminalText.WriteWrapped(Console.Out, head, text, Indent);
+        return Exit.NothingToDo;
+    }
+
+    /// <summary>The parts of the entry, each with its head. A real message has names in the place of braces.</summary>
+    public static IEnumerable<(string Head, string Text)> Of(IssueKind kind)
+    {
+        yield return ("Says", kind.Why);
+        yield return ("Effect", DescribeEffect(kind));
+        if (kind.Remedy.Length > 0)
+            yield return ("To do", kind.Remedy);
+        if (kind.Command is not null)
+            yield return ("Type", kind.Command);
+        foreach (var paragraph in Explanations.Find(kind.Id))
+            yield return ("More", paragraph);
+    }
+
+    private static string DescribeEffect(IssueKind kind)
+    {
+        var effect = kind switch
+        {
+            { Severity: Severity.Note } => "it is only a note",
+            { Level: GateLevel.Off } => "it is ignored",
+            { Severity: Severity.Warning } or { Level: GateLevel.Warn } => "it is a warning",
+            { IsNormal: true } => "the run waits, which is normal",
+            _ => "it refuses the run or the command that it is about",
+        };
+        return kind.IsSettable ? $"{effect}. The parameter gates can set it to refuse, warn or off" : effect;
+    }
+}
