@@ -1,6 +1,6 @@
 namespace PcmkKpatch.Host;
 
-/// <summary>Every file of this program. docs/state.md says who writes and deletes each.</summary>
+/// <summary>Every file of this program. docs/dev/state.md says who writes and deletes each.</summary>
 internal static class Paths
 {
     /// <summary>What survives a reboot.</summary>

@@ -175,23 +175,23 @@ public static partial class Catalogue
 
     public static readonly IssueKind ReleaseFree = new(
         "release.free",
-        "no node has the token",
+        "no node is in a run",
         "there is nothing to release. If a node crashed soon after it was patched, hold the rollout before you remove "
             + "that node, because its patch may be the cause: pcmk-kpatch hold --all");
 
     public static readonly IssueKind ReleaseHalted = new(
         "release.halted",
-        "the rollout is halted, and no node has the token: {reason}",
+        "the rollout is halted, and no node is in a run: {reason}",
         "see how to continue: pcmk-kpatch status");
 
     public static readonly IssueKind ReleaseUnreadable = new(
         "release.unreadable",
-        "the token was written by another version: {text}",
+        "the state of the rollout was written by another version: {text}",
         "upgrade pcmk-kpatch on this node");
 
     public static readonly IssueKind ReleaseOtherNode = new(
         "release.other-node",
-        "the token belongs to {holder}, not to {node}",
+        "{holder} is in its run, not {node}",
         "if {holder} is down, name {holder}");
 
     public static readonly IssueKind ReleaseOnline = new(

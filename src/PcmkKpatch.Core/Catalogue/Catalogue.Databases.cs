@@ -5,7 +5,7 @@ public static partial class Catalogue
     /// <summary>Our hook for the agent pgsql.</summary>
     internal const string PgsqlHook = "/usr/share/pcmk-kpatch/hooks/pgsql";
 
-    private const string SeeHana = "See /usr/share/pcmk-kpatch/docs/sap-hana.md";
+    private const string SeeHana = "See /usr/share/pcmk-kpatch/docs/your-cluster.md";
 
     /// <summary>The cause of drain.stranded and survivable.stranded if no replica can become the primary.</summary>
     public static Issue BecauseReplicaIsBehind(Issue stranded, string resource, string replicas) => stranded with
@@ -32,8 +32,8 @@ public static partial class Catalogue
     public static readonly IssueKind ReplicaUnknown = new(
         "replica.unknown",
         "{node} runs the primary of {resource}, and it is unknown whether a replica has its data: {reason}",
-        "let a program of yours say that by its exit code (see \"Databases that replicate\" in "
-            + "/usr/share/pcmk-kpatch/docs/configuration.md): "
+        "let a program of yours say that by its exit code (see \"Databases\" in "
+            + "/usr/share/pcmk-kpatch/docs/your-cluster.md): "
             + "pcs resource update kpatch gate_command=/usr/local/sbin/replicas-gate")
     { ActionRequired = true };
 

@@ -2,7 +2,7 @@ namespace PcmkKpatch.Core;
 
 public static partial class Catalogue
 {
-    private const string SeeKernels = "see /usr/share/pcmk-kpatch/docs/kernels.md";
+    private const string SeeKernels = "see /usr/share/pcmk-kpatch/docs/update.md";
     private const string UpdateCommand = "pcmk-kpatch update";
     private const string CheckAgain = "pcmk-kpatch self-check";
 

@@ -108,11 +108,11 @@ public static partial class Catalogue
     { ActionRequired = true };
 
     public static readonly IssueKind PatchQuarantined = new(
-        "patch.quarantined", "this node failed while {patch} was on probation", AllowPatch)
+        "patch.quarantined", "this node failed soon after it had loaded {patch}", AllowPatch)
     { ActionRequired = true };
 
     public static readonly IssueKind PatchQuarantinedElsewhere = new(
-        "patch.quarantined-elsewhere", "{node} failed while {patch} was on probation", AllowPatch)
+        "patch.quarantined-elsewhere", "{node} failed soon after it had loaded {patch}", AllowPatch)
     { ActionRequired = true, IsReportedElsewhere = true };
 
     public static readonly IssueKind PatchRejected = new(

@@ -7,7 +7,7 @@ public static partial class Catalogue
     public static readonly IssueKind UpgradeNodesLeft = new(
         "upgrade.nodes-left",
         "no run starts, because pcmk-kpatch 0.1.0 still runs on {nodes}",
-        "upgrade pcmk-kpatch there. See /usr/share/pcmk-kpatch/docs/upgrade.md")
+        "upgrade pcmk-kpatch there. See /usr/share/pcmk-kpatch/docs/install.md")
     { EndsForAllNodes = true };
 
     public static readonly IssueKind UpgradeTokenOld = new(

@@ -21,7 +21,7 @@ public static partial class Catalogue
     public static readonly IssueKind UpdateNoHook = new(
         "update.no-hook",
         "the hook is to do the work, but {node} has none",
-        "set the parameter hook; see /usr/share/pcmk-kpatch/docs/hooks.md");
+        "set the parameter hook; see /usr/share/pcmk-kpatch/docs/update.md");
 
     public static readonly IssueKind UpdatePreparing = new(
         "update.preparing",

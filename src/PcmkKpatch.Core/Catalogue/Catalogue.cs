@@ -2,7 +2,7 @@ namespace PcmkKpatch.Core;
 
 /// <summary>
 /// Everything that this program can complain about. Each issue is declared once: its words, and what follows from it.
-/// The manual page and docs/reference.md are generated from this list. An id never changes, because scripts and the
+/// "check --explain" and a manual page are made from this list. An id never changes, because scripts and the
 /// parameter "gates" name it. A field is named like its id.
 /// </summary>
 public static partial class Catalogue
@@ -20,8 +20,8 @@ public static partial class Catalogue
         + "corosync-qdevice. If it still does not vote, see: corosync-qdevice-tool -s";
 
     /// <summary>For survivable.quorum, if sbd would reset the node that is left.</summary>
-    public static string HowToKeepLastNode => "add a quorum device, or give sbd a shared disk. See \"Quorum\" in "
-        + "/usr/share/pcmk-kpatch/docs/two-nodes.md";
+    public static string HowToKeepLastNode => "add a quorum device, or give sbd a shared disk. See \"Two nodes\" in "
+        + "/usr/share/pcmk-kpatch/docs/your-cluster.md";
 
     /// <summary>Every issue, sorted by its id. The agent's metadata list them in this order.</summary>
     public static IReadOnlyList<IssueKind> All => [.. ById.Values.OrderBy(kind => kind.Id, StringComparer.Ordinal)];
@@ -120,19 +120,19 @@ public static partial class Catalogue
 
     public static readonly IssueKind TokenHeld = new(
         "token.held",
-        "{node} has had the token since {since}",
+        "{node} has been in its run since {since}",
         "wait until its run has ended; see: pcmk-kpatch status")
     { IsNormal = true };
 
     public static readonly IssueKind TokenOverdue = new(
         "token.overdue",
-        "{node} has had the token since {since}, which is longer than a run takes",
+        "{node} has been in its run since {since}, which is longer than a run takes",
         "see why: pcmk-kpatch status")
     { ActionRequired = true };
 
     public static readonly IssueKind TokenDown = new(
         "token.down",
-        "{node} is down during its run, and has had the token since {since}",
+        "{node} is down during its run, which began {since}",
         "switch it on, and start its cluster. It then finishes its own run. If it will never come back: "
             + "pcmk-kpatch release")
     { ActionRequired = true };
@@ -159,13 +159,13 @@ public static partial class Catalogue
 
     public static readonly IssueKind TokenUnreadable = new(
         "token.unreadable",
-        "the token was written by another version: {text}",
+        "the state of the rollout was written by another version: {text}",
         "upgrade pcmk-kpatch on this node")
     { ActionRequired = true };
 
     public static readonly IssueKind TokenUnknown = new(
         "token.unknown",
-        "the token could not be read: {reason}",
+        "the state of the rollout could not be read: {reason}",
         "check that the CIB can be read: cibadmin --query");
 
     // If this node hangs while it loads the patch: fencing and quorum

@@ -5,7 +5,7 @@ namespace PcmkKpatch.Core.LiveStatus;
 /// <param name="IsHere">The node on which the command runs.</param>
 /// <param name="Cluster">See <see cref="Availability"/>.</param>
 /// <param name="Patch">The patches in force there.</param>
-/// <param name="State">What it is doing, in a word: what it publishes, such as a phase or a verdict.</param>
+/// <param name="State">What it is doing, in a plain word.</param>
 /// <param name="Tone">How urgent it is.</param>
 public sealed record LiveNode(string Name, bool IsHere, string Cluster, string Patch, string State, Tone Tone)
 {
@@ -40,7 +40,7 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
             _ when token is { State: TokenState.Parked } && token.Node == node.Name => ("parked", Tone.Bad),
             { RunPhase: null } when Blame.FindFailedNode(token) == node.Name => ("halted", Tone.Bad),
             _ when isOnlyWaiting => ("waiting", Tone.Plain),
-            _ => (PlainText.Clean(published.Word, LongestState), ToneOf(node, published)),
+            _ => (Describe(published), ToneOf(node, published)),
         };
         var patch = node.Published(AttributeNames.Patch) ?? Unknown;
         var isKnown = isOnlyWaiting || state == "parked" || IsShownAnyway(published, countdown)
@@ -74,6 +74,20 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
             ? $"all nodes except {string.Join(", ", others)}"
             : string.Join(", ", names);
     }
+
+    // Phases and verdicts are for JSON. The text beside the word says why a run has failed.
+    private static string Describe(NodeState published) => published.RunPhase switch
+    {
+        Phase.Gate or Phase.BeforeDrain => "checking",
+        Phase.Standby or Phase.Drained => "drain",
+        Phase.Leave or Phase.Update or Phase.Join => "updating",
+        Phase.Reboot or Phase.Rejoin or Phase.Rollback => "rebooting",
+        Phase.Install or Phase.Load or Phase.Verify or Phase.Reverse => "loading",
+        Phase.BeforeReturn or Phase.Unstandby or Phase.Confirm or Phase.AfterReturn => "returning",
+        Phase.Persist or Phase.Release => "finishing",
+        _ when EnumText.Parse<Verdict>(published.Word) is { } verdict && verdict.Halts() => "failed",
+        _ => PlainText.Clean(published.Word, LongestState),
+    };
 
     // By the row of another node, the line about a quarantine, or the bar of the soak.
     private static bool IsShownAnyway(NodeState published, Countdown? countdown) =>

@@ -3,7 +3,7 @@ namespace PcmkKpatch.Core.Metrics;
 /// <summary>
 /// The metrics of this node for Prometheus, with its naming conventions: times in seconds, moments in seconds since
 /// 1970, texts as labels of an _info metric that is always 1, and a state as 1 for the current value and 0 for all
-/// others. docs/monitoring.md lists them.
+/// others. Each explains itself.
 /// </summary>
 public static class MetricsText
 {

@@ -120,7 +120,7 @@ internal sealed class WorkerNotices(NodePorts ports, WorkerPorts worker, WorkerT
     // last run names the notify program.
     private Notice Quarantined(PatchProbation patch, Run? run)
     {
-        var what = $"this node failed while {patch.Patch} (build {patch.BuildId}) was on probation";
+        var what = $"this node failed soon after it had loaded {patch.Patch} (build {patch.BuildId})";
         return new Notice(Event.PatchQuarantined, worker.Process.NameOfNode, $"{what}, so it will not be loaded again")
         {
             Run = run ?? ports.Journal.ReadLast(),

@@ -161,7 +161,7 @@ internal sealed record KnownRuns
 
     private static string Describe(Token token) => token.State switch
     {
-        TokenState.Held => $"{token.Node} has had the token since {token.Since} (run {token.Run})",
+        TokenState.Held => $"{token.Node} has been in its run since {token.Since} (run {token.Run})",
         TokenState.Parked =>
             $"{token.Node} has been parked since {token.Since} and waits for you: {token.Reason} (run {token.Run})",
         _ => $"the rollout has been halted since {token.Since}: {token.Node}: {token.Reason}. See: pcmk-kpatch status",

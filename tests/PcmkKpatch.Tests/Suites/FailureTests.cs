@@ -3,7 +3,7 @@ using PcmkKpatch.Tests.Simulation;
 
 namespace PcmkKpatch.Tests.Suites;
 
-/// <summary>What follows from each failure. The table is in docs/design.md.</summary>
+/// <summary>What follows from each failure.</summary>
 public sealed class FailureTests
 {
     [Test]

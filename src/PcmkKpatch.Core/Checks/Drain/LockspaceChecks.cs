@@ -9,7 +9,7 @@ public static class LockspaceChecks
 {
     // Without its constraints, a new resource would not stop in time, and the next standby would fence the node.
     private const string OrCreateResource = ". Or create a resource for it, with its order and colocation: see "
-        + "/usr/share/pcmk-kpatch/docs/gfs2.md";
+        + "/usr/share/pcmk-kpatch/docs/your-cluster.md";
 
     /// <summary>What prevents a run, before anything is changed.</summary>
     /// <param name="lockspaces">This node's locks.</param>

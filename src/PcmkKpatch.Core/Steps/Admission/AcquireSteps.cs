@@ -179,7 +179,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         Stay(WaitForNode(run.Waiting(Now), $"it is the turn of {next}"));
 
     private static StepResult WaitForNode(Run run, string why) =>
-        StepResult.Wait(run, IdlePoll, $"waiting for the token: {why}") with { State = NodeState.WaitingForNode };
+        StepResult.Wait(run, IdlePoll, $"waiting for its turn: {why}") with { State = NodeState.WaitingForNode };
 
     private Outcome TakeToken(Run run, Token? token, ClusterView view, IReadOnlyList<DueTask> due)
     {

@@ -112,7 +112,7 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
         var what = cause == BootCause.Orderly ? "was rebooted" : "crashed";
         var reason = $"{run.Node} {what} in phase {run.Phase.Word()}";
         if (quarantined is not null)
-            reason += $" while {quarantined.Patch} was on probation, so that patch is quarantined";
+            reason += $" soon after the load of {quarantined.Patch}, so that patch is quarantined";
         // What a successful run has reported is not true any more.
         if (run.Reason.Length > 0 && !run.Verdict.IsSuccess())
             reason += $" ({run.Reason})";

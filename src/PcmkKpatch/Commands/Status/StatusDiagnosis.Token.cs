@@ -13,7 +13,7 @@ internal sealed partial class StatusDiagnosis
                 return null;
             case TokenState.Unreadable:
                 return new(
-                    $"another node wrote a token that this version cannot read: {Token.Text}",
+                    $"this version cannot read what another node wrote about the rollout: {Token.Text}",
                     "another node runs a newer pcmk-kpatch: upgrade this node");
             case TokenState.Halted:
                 return AboutUndo(Token) ?? AboutHalt(Token);
@@ -54,7 +54,7 @@ internal sealed partial class StatusDiagnosis
         + $"pcs cluster node remove {node.AsWord()} --skip-offline --force";
 
     private Advice AboutMissingWorker(string node) => Journal == new JournalEntry(null)
-        ? new($"{node} has the token but no run", "release the token: pcmk-kpatch abort")
+        ? new($"{node} still counts as being in a run, but has none", "let the other nodes continue: pcmk-kpatch abort")
         : new($"{node} has an unfinished run but no worker", StartWorker);
 
     // The worker also notices if a service that is down needs the parked node. What it publishes only decides which of
@@ -109,7 +109,7 @@ internal sealed partial class StatusDiagnosis
 
         var summary = state.RunPhase switch
         {
-            Phase.Pause => $"{token.Node} is patched and in its pause; it has had the token since {token.Since}",
+            Phase.Pause => $"{token.Node} is patched and in its pause; its run began {token.Since}",
             Phase.Rollback => $"{token.Node} is unhealthy, and is rebooted to undo its run",
             Phase.Trial when state.Text.Length > 0 => $"{token.Node} is not patched yet: {WhyOf(state)}",
             _ => $"{token.Node} {doing} (since {token.Since})",
@@ -138,7 +138,7 @@ internal sealed partial class StatusDiagnosis
     private static Advice AboutAbsentHolder(Token token, string name, NodeView? holder) => holder switch
     {
         null => new(
-            $"{name} has the token but is no longer a node of this cluster",
+            $"{name} was in its run, but is no longer a node of this cluster",
             $"make sure that it is powered off; then type: pcmk-kpatch release --confirm {name.AsWord()}"),
         { Pending: true } => AboutJoiningNode(name),
         { Unclean: true } => new(

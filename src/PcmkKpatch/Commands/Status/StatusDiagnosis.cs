@@ -249,7 +249,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
 
         var isInRun = name != View.LocalNode && NodeState.Parse(node.State).RunPhase is not null;
         return isInRun
-            ? new($"{name} is still in its run, although the token was taken away", null)
+            ? new($"{name} is still in its run, although the other nodes no longer wait for it", null)
             : new($"{name} was left in standby without a run", $"end the standby: pcs node unstandby {name.AsWord()}");
     }
 
@@ -263,7 +263,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         var node = View.LocalNode;
         return Journal.Damaged is { } damaged
             ? new($"{node}: {damaged}", $"{StartWorker}; it cleans up after that run")
-            : new($"{node} has an unfinished run in phase {Journal.Run!.Phase.Word()} but no worker", StartWorker);
+            : new($"{node} has an unfinished run but no worker", StartWorker);
     }
 
     // What the worker of this node needs from you.

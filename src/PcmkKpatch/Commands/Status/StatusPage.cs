@@ -100,8 +100,10 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
             yield return new("Differs", drift.Why + comparison) { HasCommands = true };
         }
 
-        if (Token is { State: TokenState.Halted or TokenState.Parked } or { Next: not null })
-            yield return new("Token", report.Token.ToString());
+        if (Token is { State: TokenState.Halted or TokenState.Parked })
+            yield return new("Since", $"{Token.Since} (run {Token.Run})");
+        if (Token?.Next is { } next)
+            yield return new("Next", next);
         if (report.LastRollout is { } last && Token is not { State: TokenState.Held or TokenState.Parked })
             yield return new("Last", last.Summary);
     }

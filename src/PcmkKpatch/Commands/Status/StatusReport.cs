@@ -125,13 +125,6 @@ internal sealed record TokenStatus(string State, string? Node, string? Run, stri
         };
     }
 
-    public override string ToString()
-    {
-        if (Node is not null)
-            return $"{State} by {Node} since {Since} (run {Run})";
-        return Next is null ? State : $"{State}; {Next} is next";
-    }
-
     private static string? OrNull(string text) => text.Length > 0 ? text : null;
 }
 

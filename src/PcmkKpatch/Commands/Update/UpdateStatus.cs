@@ -75,10 +75,9 @@ internal sealed record UpdateStatus(
     {
         if (here.ActionRequired is { } text && NodeState.SplitRemedy(text) is var (why, whatToDo))
             return new(why, whatToDo ?? "do what the line above says");
-        var phase = here.Journal.Run?.Phase.Word() ?? "unknown";
-        var summary = $"the cluster is stopped on this node for its update; its run is in phase {phase}";
+        const string Summary = "the cluster is stopped on this node for its update";
         return here.WorkerAlive
-            ? new(summary, null) { Hint = "wait, and do not reset the node" }
-            : new($"{summary}, but has no worker", "start it: systemctl start pcmk-kpatch-run");
+            ? new(Summary, null) { Hint = "wait, and do not reset the node" }
+            : new($"{Summary}, but its run has no worker", "start it: systemctl start pcmk-kpatch-run");
     }
 }

@@ -344,7 +344,7 @@ public sealed class AdmissionTests
                     _ => Assert.That(world.Cluster.IsDcIdle(story.A.Partition!), Is.True));
             });
 
-        story.UntilReported(story.A, "waiting for the token: the cluster is still moving resources");
+        story.UntilReported(story.A, "waiting for its turn: the cluster is still moving resources");
         story.UntilFirstRunEnded();
 
         story.ExpectEnd(Verdict.Patched, TokenState.Free);

@@ -217,7 +217,7 @@ public sealed class ReleaseTests
         story.B.Disk.Installed = SimDisk.Patch(1);
 
         story.World.Run(TimeSpan.FromMinutes(1));
-        Assert.That(story.B.Worker.LastMessage, Does.StartWith("waiting for the token: ").And.Contain(story.A.Name));
+        Assert.That(story.B.Worker.LastMessage, Does.StartWith("waiting for its turn: ").And.Contain(story.A.Name));
         story.World.Run(story.World.Options.Policy.LongestRun);
 
         Assert.That(story.B.Worker.LastMessage, Does.Contain("(token.overdue)"));

@@ -69,7 +69,7 @@ internal sealed class ReleaseVerbTests : IDisposable
     {
         _cib.Replace(Offline, Unclean);
         AssertRefuses([], "n3 is unclean.*--confirm n3");
-        AssertRefuses(["--confirm", "n2"], "the token belongs to n3, not to n2");
+        AssertRefuses(["--confirm", "n2"], "n3 is in its run, not n2");
         Assert.That(Release(s_held, "--confirm", "n3").ExitCode, Is.Zero);
         Assert.That(
             Token.Parse(_cib.Token!).Reason, Is.EqualTo("released by root on n1, who says that n3 is down"));

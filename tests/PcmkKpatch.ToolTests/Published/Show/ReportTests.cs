@@ -187,7 +187,7 @@ internal sealed partial class ReportTests : IDisposable
             "uname=\"n3\" in_ccm=\"false\" crmd=\"offline\" join=\"down\" expected=\"down\"");
         Assert.That(
             Words(Report().Output),
-            Does.Contain("Note n1 failed while kpatch_3 was on probation, so no node loads it again. ")
+            Does.Contain("Note n1 failed soon after it had loaded kpatch_3, so no node loads it again. ")
                 .And.Contain("stalled on n2; unfinished on n3").And.Contain("n3 has left the cluster in its run"));
     }
 

@@ -40,7 +40,7 @@ public sealed partial class StatusDiagnosisTests
         Says(With(s_held), $@"n2 is being patched \(since {s_held.Since}\)", null);
         Says(
             With(s_held, Published("kpatch-state", "pause")),
-            $"n2 is patched and in its pause; it has had the token since {s_held.Since}",
+            $"n2 is patched and in its pause; its run began {s_held.Since}",
             null);
     }
 
@@ -137,7 +137,7 @@ public sealed partial class StatusDiagnosisTests
             "not fenced yet",
             "stonith_admin --history n2.*pcs stonith confirm n2");
         Says(With(s_held, s_joining), "^n2 is joining the cluster; it finishes its own run$", StartsIfNeeded);
-        Says(With(s_held, Node("n3")), "n2 has the token but is no longer a node", "pcmk-kpatch release --confirm n2");
+        Says(With(s_held, Node("n3")), "n2 was in its run, but is no longer", "pcmk-kpatch release --confirm n2");
     }
 
     [Test]
@@ -283,7 +283,7 @@ public sealed partial class StatusDiagnosisTests
         Says(s_cluster, "unfinished run in phase drain", StartWorker, run);
         Says(s_cluster with { InOurStandby = ["n1"] }, "unfinished run in phase drain", StartWorker, run);
         Says(s_cluster, "n1: the journal is damaged", StartWorker, damaged);
-        Says(With(s_own), "n1 has the token but no run", "pcmk-kpatch abort");
+        Says(With(s_own), "n1 still counts as being in a run, but has none", "pcmk-kpatch abort");
         Says(s_cluster, "no node is being patched", null, waiting);
         Says(With(s_own), "the worker keeps crashing: oops$", "^end the standby$", crashing);
         Says(s_cluster, "the worker keeps crashing: oops$", "^end the standby$", crashing);
@@ -299,7 +299,7 @@ public sealed partial class StatusDiagnosisTests
             "pcs node unstandby n2");
         Says(
             InStandby(token: null, Published("kpatch-state", "load")),
-            "^n2 is still in its run, although the token was taken away$",
+            "^n2 is still in its run, although the other nodes no longer wait for it$",
             null);
         Says(InStandby(Token.Free, s_joining), "^n2 is joining the cluster; it finishes", StartsIfNeeded);
         Says(
@@ -337,7 +337,7 @@ public sealed partial class StatusDiagnosisTests
             "on n2: pcmk-kpatch status");
         Says(
             s_cluster with { Quarantines = [new Quarantine("n2", "boot", "kpatch_1", "abcd", s_now)] },
-            "^n2 failed while kpatch_1 was on probation, so that patch is quarantined$",
+            "^n2 failed soon after it had loaded kpatch_1, so that patch is quarantined$",
             "^install a newer patch .*: pcmk-kpatch quarantine$");
     }
 

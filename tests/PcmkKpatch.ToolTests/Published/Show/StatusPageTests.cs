@@ -45,6 +45,7 @@ public sealed class StatusPageTests
 
         Assert.That(text, Is.EqualTo(File.ReadAllText(golden)));
         Assert.That(lines.Select(line => line.Length), Is.All.LessThanOrEqualTo(80));
+        Assert.That(text, Does.Not.Match("(?i)token|probation|verdict"), "these words are for the design and for JSON");
     }
 
     [Test]
@@ -85,7 +86,7 @@ public sealed class StatusPageTests
 
     private static StatusQuery Quarantined()
     {
-        var reason = $"node2 crashed in phase soak while {New} was on probation, so that patch is quarantined";
+        var reason = $"node2 crashed in phase soak soon after the load of {New}, so that patch is quarantined";
         var token = Token.Halted("node2", "04caa798404e", "b", s_since, reason);
         return WithQuarantine(Of(token, Nodes(3, _ => (Old, WaitingFor(token))), Ended("node2", Verdict.NodeDown)));
     }
