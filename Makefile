@@ -27,13 +27,14 @@ PROJECTS    := src/PcmkKpatch src/PcmkKpatch.Agent
 PRODUCT     := out/pcmk-kpatch
 PORTABLE    := out/portable/pcmk-kpatch
 PROGRAMS    := pcmk-kpatch pcmk-kpatch-agent
-# docs/licenses.md explains it.
+# rpm/licenses.md explains it.
 NOTICES     := THIRD-PARTY-NOTICES.TXT
 # install and the packages take the programs from this folder.
 BINARIES    ?= out
 SOURCES     := $(shell find src -name '*.cs' -not -path '*/obj/*' -not -path '*/bin/*') \
     $(wildcard src/*/*.csproj src/*/packages.lock.json src/*.props src/*.c Directory.*.props) \
-    src/PcmkKpatch.Adapters/Livepatch/supported-kernels src/PcmkKpatch.Adapters/Packaging/ask-dnf.py
+    src/PcmkKpatch.Adapters/Livepatch/supported-kernels src/PcmkKpatch.Adapters/Packaging/ask-dnf.py \
+    src/PcmkKpatch/Commands/explanations.txt
 
 # The next call must build a target again if its recipe failed half-way.
 .DELETE_ON_ERROR:
@@ -117,10 +118,12 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 	$(foreach file,$(DIST),$(call install-file,$(file)))
 	ln -sf ../pcmk-kpatch-restore.service $(DESTDIR)$(unitdir)/multi-user.target.wants/
 	install -m 644 out/ocf_pcmk_kpatch.7 $(DESTDIR)$(mandir)/man7/
+	@# An older version had other pages.
+	rm -rf $(DESTDIR)$(sharedir)/docs/*
 	install -m 644 docs/*.* $(DESTDIR)$(sharedir)/docs/
-	install -m 644 LICENSE docs/licenses.md $(BINARIES)/$(NOTICES) $(DESTDIR)$(licensedir)/
+	install -m 644 LICENSE rpm/licenses.md $(BINARIES)/$(NOTICES) $(DESTDIR)$(licensedir)/
 	@# Older versions installed these. They go last, because an old agent that has just started may still load the library.
-	rm -rf $(DESTDIR)$(sharedir)/docs/dev $(DESTDIR)$(libexecdir)/pcmk-kpatch/libMonoPosixHelper.so \
+	rm -rf $(DESTDIR)$(libexecdir)/pcmk-kpatch/libMonoPosixHelper.so \
 	    $(DESTDIR)$(unitdir)/pcmk-kpatch-resume.service $(DESTDIR)$(prefix)/share/selinux/packages/pcmk-kpatch
 	@if $(LIVE); then systemctl daemon-reload && journalctl --update-catalog; fi
 	@if [ -z "$(DESTDIR)" ]; then $(libexecdir)/pcmk-kpatch/after-upgrade; fi
@@ -227,7 +230,7 @@ pairs: ## simulate runs in which two calls fail, for every pair of calls: about 
 transcripts: ## update the transcripts of the simulated stories; check them with git diff
 	PCMK_KPATCH_REFRESH=1 $(SIMULATION) FullyQualifiedName~TranscriptTests
 
-reference: ## write docs/reference.md from the code
+reference: ## write docs/reference.md and the manual pages from the code
 	PCMK_KPATCH_REFRESH=1 dotnet run --project tests/PcmkKpatch.ToolTests -c Release -- --filter FullyQualifiedName~ReferenceTests
 
 formats: can-run-tools ## write the sample of each stored format that has a new number; never changes a sample
@@ -275,8 +278,8 @@ demo: can-run-labs ## show a rollout on a real cluster of three nodes on this ma
 	@d=$${PCMK_KPATCH_LAB:-$${XDG_CACHE_HOME:-$$HOME/.cache}/pcmk-kpatch-lab}/product && rm -rf $$d && \
 	    $(MAKE) --no-print-directory install DESTDIR=$$d >/dev/null && tests/inside core tests/lab/demo $$d
 
-picture: bench-product ## draw the picture in the README from the report of a real rollout
-	@tests/inside tools tests/lab/picture out/bench/product docs/pictures/timeline.svg
+picture: bench-product ## draw the picture in monitoring.md from the report of a real rollout
+	@tests/inside tools tests/lab/picture out/bench/product docs/timeline.svg
 
 clean: ## remove what was built
 	rm -rf out src/*/bin src/*/obj tests/*/bin tests/*/obj

@@ -1,5 +1,5 @@
 ---
-# Carries what the test cluster has run to all production clusters. Read docs/approved.md first.
+# Carries what the test cluster has run to all production clusters. Read update.md first.
 - name: Ask the test cluster
   hosts: test[0]
   become: true

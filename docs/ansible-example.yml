@@ -1,5 +1,9 @@
 ---
-# A new cluster with pcmk-kpatch, through the role ha_cluster. Read docs/ansible.md first.
+# A new cluster with pcmk-kpatch, through the role ha_cluster. Read install.md first.
+# It needs a group "cluster", and the password of hacluster in vault_hacluster_password.
+#   ansible-playbook -i inventory ansible-example.yml [-e kpatch_allow_rollout=true]
+# It stops if a node is being patched or parked, if the rollout is halted, or if that is unknown. It runs the role, sets
+# your holds again, and runs "check". Do not put kpatch_allow_rollout into the inventory: each run would allow a rollout.
 # The role deletes all resources and settings of the cluster that its variables do not name.
 # For an existing cluster, add the lines about kpatch to the variables that you have.
 - name: Configure the cluster

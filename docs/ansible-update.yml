@@ -1,6 +1,7 @@
 ---
-# Updates many clusters, a few at a time, and stops at the first failure. Read docs/ansible.md first.
-# The group "clusters" has one node of each cluster.
+# Updates many clusters, a few at a time, and stops at the first failure. Read update.md first.
+# It needs a group "clusters" with one node of each cluster.
+#   ansible-playbook -i inventory ansible-update.yml [-e at_a_time=1] [-e update_options=--security]
 - name: Update the clusters
   hosts: clusters
   become: true

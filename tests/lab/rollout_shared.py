@@ -1,4 +1,4 @@
-"""A cluster of emulated machines that share a volume group with a GFS2, defined as docs/gfs2.md says. A program writes
+"""A cluster of emulated machines that share a volume group with a GFS2, defined as docs/dev/gfs2.md says. A program writes
 to the file system on every node."""
 
 from __future__ import annotations
@@ -42,13 +42,13 @@ class SharedRollout(KernelRollout):
 
     def define_storage(self, release: str) -> None:
         """Types the commands of the page in their order, with the changes for slow machines."""
-        locking, storage, _ = documents.programs("gfs2.md")
+        locking, volume, storage = documents.programs("dev/gfs2.md")
         self.lab.on(1, f"mkfs.gfs2 -O -K -p lock_dlm -t lab:other -j 3 -J 32 {OTHER}", timeout=240)
         self.pcs(release, for_slow_machines(locking))
         self.lab.wait_until("lvmlockd is started on all nodes", lambda: self.active()["lvmlockd"][0] == 3, 300)
         # A resource also counts as active while it starts.
         self.lab.wait_until("the cluster is idle", self.lab.idle, 180)
-        for command in (c.text for c in documents.commands() if c.page == "gfs2.md" and re.match(r"vgcreate|lvcreate|mkfs", c.text)):
+        for command in volume.splitlines():
             for placeholder, meaning in (("/dev/sdb", "/dev/vdc"), ("CLUSTER", "lab"), ("-j 3", "-O -K -j 3 -J 32")):
                 command = command.replace(placeholder, meaning)
             self.lab.on(1, command, timeout=240)

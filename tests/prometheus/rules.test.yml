@@ -181,7 +181,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: node, instance: a, severity: warning}
             exp_annotations:
-              summary: a crashed while a patch was on probation. No node loads that patch.
+              summary: a crashed soon after it had loaded a patch. No node loads that patch.
               description: "See what to do: run pcmk-kpatch status on any node."
 
   - name: a node has needed a reboot for a day, and another one can wait

@@ -3,7 +3,7 @@ using NUnit.Framework;
 
 namespace PcmkKpatch.Tests.Notices;
 
-/// <summary>The declared events must match the journal catalog and docs/monitoring.md.</summary>
+/// <summary>The declared events must match the journal catalog and docs/reference.md.</summary>
 public sealed partial class EventsTests
 {
     private static readonly IReadOnlyList<Event> s_all =
@@ -49,7 +49,7 @@ public sealed partial class EventsTests
     public void each_event_is_documented()
     {
         var rows = Row()
-            .Matches(Sources.Text("docs/monitoring.md"))
+            .Matches(Sources.Text("docs/reference.md"))
             .Select(match => (match.Groups["name"].Value, match.Groups["weight"].Value));
 
         Assert.That(rows, Is.EqualTo(s_all.Select(entry => (entry.Name, entry.Level.Word()))));

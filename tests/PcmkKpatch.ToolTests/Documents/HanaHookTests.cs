@@ -3,7 +3,7 @@ using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Documents;
 
-/// <summary>The hook in docs/sap-hana.md, with the real crm_resource and scheduler.</summary>
+/// <summary>The hook in docs/your-cluster.md, with the real crm_resource and scheduler.</summary>
 internal sealed class HanaHookTests
 {
     // No cluster carries out what the scheduler plans.
@@ -13,7 +13,7 @@ internal sealed class HanaHookTests
         settle
         """;
 
-    private readonly string _hook = Sources.Text("docs", "sap-hana.md").Split("```sh\n")[1].Split("```")[0]
+    private readonly string _hook = Sources.Text("docs", "your-cluster.md").Split("```sh\n")[2].Split("```")[0]
         .Replace("cln_SAPHanaCon_RH1_HDB02", "sapdb", StringComparison.Ordinal);
 
     // The agent's demote leaves HANA running: saphana_demote_clone() in github.com/SUSE/SAPHanaSR.

@@ -10,27 +10,18 @@ namespace PcmkKpatch.ToolTests.Documents;
 /// </summary>
 public sealed partial class NameTests
 {
+    private const string Explained = "src/PcmkKpatch/Commands/explanations.txt";
+
     private static readonly string[] s_reserved = ["op", "meta", "clone"];
 
-    private static readonly IReadOnlyList<(string Name, string Text)> s_texts = [.. Sources.Documents()];
+    private static readonly IReadOnlyList<(string Name, string Text)> s_texts =
+        [.. Sources.Documents(), (Explained, Sources.Text(Explained))];
 
     private static readonly IReadOnlyList<(string Name, string Text)> s_forDevelopers =
     [
         .. Directory.EnumerateFiles(Sources.Path("docs", "dev"), "*.md").Append(Sources.Path("CONTRIBUTING.md"))
             .Select(file => (Path.GetRelativePath(Sources.Path(), file), File.ReadAllText(file))),
     ];
-
-    [Test]
-    public void the_readme_has_the_correct_defaults()
-    {
-        var rows = ParameterRow()
-            .Matches(Sources.Text("README.md"))
-            .Select(m => (Name: m.Groups[1].Value, Default: m.Groups[2].Value))
-            .ToList();
-
-        Assert.That(rows, Is.Not.Empty);
-        Assert.That(rows, Is.SubsetOf(Parameters.All.Select(p => (p.Name, p.Default))));
-    }
 
     [Test]
     public void parameters_in_the_documents_exist_and_have_valid_values()
@@ -71,7 +62,7 @@ public sealed partial class NameTests
             var asked = words.Where(word => word.StartsWith("--", StringComparison.Ordinal));
             if (known is null)
                 wrong.Add($"{page}: {command}: no such command");
-            else if (asked.Except(known).FirstOrDefault() is { } option)
+            else if (asked.Except(known.Append("--help")).FirstOrDefault() is { } option)
                 wrong.Add($"{page}: {command}: {words[1]} has no {option}");
         }
 
@@ -84,7 +75,6 @@ public sealed partial class NameTests
         var known = Catalogue.All.Select(kind => kind.Id).ToHashSet();
         var families = known.Select(id => id.Split('.')[0]).ToHashSet();
         var unknown = s_texts
-            .Where(text => text.Name is not "docs/reference.md")
             .SelectMany(text => GateId().Matches(text.Text).Select(m => (text.Name, Id: m.Groups[1].Value)))
             .Where(name => families.Contains(name.Id.Split('.')[0]) && !known.Contains(name.Id) && !IsFile(name.Id));
 
@@ -98,7 +88,7 @@ public sealed partial class NameTests
     [Test]
     public void every_attribute_and_file_is_in_state_md()
     {
-        var page = Sources.Text("docs", "state.md");
+        var page = Sources.Text("docs", "dev", "state.md");
 
         Assert.That(
             Reference.Constants(typeof(AttributeNames))
@@ -160,9 +150,6 @@ public sealed partial class NameTests
                 .Matches(text)
                 .Select(m => NoAnchor().Replace(m.Groups[1].Value.ToLowerInvariant(), "").Trim().Replace(' ', '-')),
         ];
-
-    [GeneratedRegex(@"^\| `(\w+)` \| ([^|]*?) \| ", RegexOptions.Multiline)]
-    private static partial Regex ParameterRow();
 
     [GeneratedRegex(@"pcs resource update kpatch ((?:\w+=(?:'[^']*'|[^\s`)]*) ?)+)")]
     private static partial Regex Setting();

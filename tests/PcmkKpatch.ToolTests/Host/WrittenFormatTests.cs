@@ -79,7 +79,7 @@ internal sealed class WrittenFormatTests
         .Aggregate(new FirstSeen(), (seen, what) => seen.With(what, $"the {what}", s_now));
 
     // If a format has no number in the product, it has one only here. An older version cannot tell such formats apart.
-    // So a new one may only add what that version ignores or refuses: see docs/state.md.
+    // So a new one may only add what that version ignores or refuses: see docs/dev/state.md.
     private static readonly Dictionary<string, Func<IEnumerable<string>>> s_formats = new()
     {
         [$"files/run-{Run.KnownFormat}"] = () => JsonShape.Describe(Records.Default.Run),

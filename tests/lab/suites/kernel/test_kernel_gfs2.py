@@ -1,4 +1,4 @@
-"""Three emulated machines that share a GFS2 on a volume group, as docs/gfs2.md defines it, with a writer on every node.
+"""Three emulated machines that share a GFS2 on a volume group, as docs/dev/gfs2.md defines it, with a writer on every node.
 
 The tests show how the writers are affected by a drain, by an unmanaged lockspace, and by a node that crashes. Snapshots
 do not include shared disks, so each test must leave a working cluster to the next one."""

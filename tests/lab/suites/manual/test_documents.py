@@ -18,7 +18,6 @@ ELSEWHERE = {
     "pcmk-kpatch release --confirm node3": ("test_runbooks.py", "release --confirm node3"),
     "pcs cluster node remove node3 --skip-offline --force": ("test_runbooks.py", "pcs cluster node remove node3 --skip-offline --force"),
     "systemctl enable --now pcmk-kpatch-metrics.timer": ("test_metrics.py", "systemctl start pcmk-kpatch-metrics.timer"),
-    "pcmk-kpatch status --watch": ("test_watch.py", "--watch"),
     "pcmk-kpatch update": ("test_update.py", "updates.request()"),
     "pcmk-kpatch update --security --yes": ("test_update_two_nodes.py", 'request("--security", "--yes")'),
     "pcmk-kpatch update --hook": ("test_hook.py", 'request("--hook", "--yes")'),
@@ -30,7 +29,6 @@ ELSEWHERE = {
     "pcmk-kpatch update --undo": ("test_undo.py", "paste_to_do"),
     "pcmk-kpatch update --undo postgresql-server": ("test_undo.py", 'ask("--undo", "app"'),
     "pcmk-kpatch update --repair": ("updates.py", "pcmk-kpatch update --repair"),
-    "pcs resource update kpatch patch=package": ("test_packages.py", "pcs resource update kpatch"),
     "pcs resource update kpatch patch=package window='Sun 02:00-05:00'": ("test_packages.py", "pcs resource update kpatch"),
     "pcs resource create kpatch ocf:pcmk:kpatch patch=package window='Sun 02:00-05:00' clone": ("test_runbooks.py", "pcs resource create kpatch"),
 }
@@ -39,21 +37,17 @@ ELSEWHERE = {
 NOT_HERE = {
     r"dnf install \./pcmk-kpatch-.*\.rpm": "make check-rpm runs dnf in a separate root",
     r"dnf builddep .*": "tests/package/check-srpm rebuilds the source RPM in a separate root",
-    r"dnf upgrade \./pcmk-kpatch-.*\.rpm": "make check-rpm runs dnf in a separate root",
-    r"systemctl edit pcmk-kpatch-metrics\.service": "it opens an editor",
     r"crm .*": "test_crmsh.py runs all commands of that section",
     r"dnf remove pcmk-kpatch": "make check-rpm runs dnf in a separate root",
     r"apt install \./pcmk-kpatch_.*\.deb": "make check-deb runs dpkg in a separate root",
     r"zypper install .*": "the nodes have no zypper",
     r"tar -x .* pcmk-kpatch-.*\.tar\.gz && sh .*/install": "make check-archive runs it in a separate root",
     r"dnf .*install .*kpatch-patch = .*": "there is no repository; test_triggers.py installs such a package",
-    r"dnf config-manager .*": "there is no repository; PackagesTests.cs sets the same option",
     r"dnf install kernel-.*": "the nodes use the kernel of their host",
     r"chcon -t modules_object_t .*": "the nodes have no SELinux",
     r"pcs stonith sbd (config|enable .*)|pcs property set stonith-watchdog-timeout=.*":
         "the nodes have no watchdog; test_kernel_rollout.py sets up sbd on emulated machines with a watchdog",
     r"pcs host auth qnetd\.example|pcs quorum device add .*": "the lab has no host for a quorum device",
-    r"vgcreate .*|lvcreate .*|mkfs\.gfs2 .*": "test_kernel_gfs2.py runs them on emulated machines with shared disks",
     r"pcs resource (move|clear) cln_SAPHanaCon_RH1_HDB02": "the nodes do not have SAP HANA",
     r"rm .*/PGSQL\.lock|pcs resource cleanup pgsql": "test_postgresql.py runs them on nodes with PostgreSQL",
 }
@@ -124,7 +118,7 @@ def test_parameters_are_set_as_the_pages_do(rollout, typist):
         folder.mkdir(parents=True, exist_ok=True)
         (folder / "replicas-gate").write_text("#!/bin/sh\n")
         (folder / "replicas-gate").chmod(0o755)
-        (folder / "can-write").write_text(documents.programs("gfs2.md")[-1])
+        (folder / "can-write").write_text(documents.programs("your-cluster.md")[0])
         (folder / "can-write").chmod(0o755)
     typist.type("pcmk-kpatch hold --all --until 3d --reason 'quarter end'")
     assert "quarter end" in typist.type("pcmk-kpatch hold")
@@ -202,10 +196,10 @@ def test_a_node_is_patched_and_rebooted_by_hand(rollout, typist):
 
 def test_the_commands_that_look_and_clean_up(rollout, typist):
     lab = rollout.lab
-    for text in typist.all(r"(crm_mon|stonith_admin|journalctl|cat|printf|corosync-[a-z]*) .*|pcs stonith status"):
+    for text in typist.all(r"(crm_mon|stonith_admin|journalctl|cat|printf) .*"):
         # journalctl may exit with 1 if no line matches.
         typist.type(text, codes=(0, 1) if text.startswith("journalctl PCMK") else (0,))
-    typist.type("pcs stonith history cleanup")
+    assert "allow_stranded" in typist.type("pcmk-kpatch check --explain drain.stranded")
     for text in typist.all(r"pcmk-kpatch report.*"):
         typist.type(text)
     assert "<svg" in lab.on(1, "cat /root/rollout.html").stdout

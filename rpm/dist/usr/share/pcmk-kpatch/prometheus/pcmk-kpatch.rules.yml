@@ -66,7 +66,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} crashed while a patch was on probation. No node loads that patch."
+          summary: "{{ $labels.instance }} crashed soon after it had loaded a patch. No node loads that patch."
           description: "See what to do: run pcmk-kpatch status on any node."
 
       - alert: PcmkKpatchDrift
