@@ -40,7 +40,7 @@ Name:           pcmk-kpatch
 Version:        %{product_version}
 Release:        1%{?dist}
 Summary:        Roll a kernel live patch through a Pacemaker cluster
-# docs/licenses.md says which part has which licence.
+# rpm/licenses.md says which part has which licence.
 License:        GPL-2.0-or-later AND MIT AND Zlib AND NCSA AND BSD-2-Clause AND BSD-3-Clause AND Unicode-3.0
 URL:            https://clusterlabs.org/
 Source0:        %{name}-%{version}.tar.gz
@@ -212,6 +212,7 @@ fi
 %{_journalcatalogdir}/pcmk-kpatch.catalog
 %{_mandir}/man8/pcmk-kpatch.8*
 %{_mandir}/man7/ocf_pcmk_kpatch.7*
+%{_mandir}/man7/pcmk-kpatch-issues.7*
 %{bashcompdir}/pcmk-kpatch
 # sos may not be installed, so this package owns these folders too.
 %dir %{_sysconfdir}/sos
@@ -237,12 +238,18 @@ fi
 %{debugdir}
 
 %changelog
+* Sat Jan 09 2027 The pcmk-kpatch authors - 0.3.0-1
+- A primary is only drained if a replica has its data, and a node is only
+  rebooted if it can come back. Each service has its own trial.
+- "pcmk-kpatch update" can wait for a time, run in a script, and be undone.
+- Read "What you must do" in the changelog before you upgrade.
+
 * Mon Jan 04 2027 The pcmk-kpatch authors - 0.2.0-1
 - A patch is tried under load before a second node gets it. After a failed run,
   a node boots with the patch that it had before.
 - A live patch that dnf or rpm installs is left to a rollout.
 - "pcmk-kpatch update" updates the packages of all nodes, with one drain each.
-- An upgrade keeps what both earlier releases have stored. See upgrade.md.
+- An upgrade keeps what both earlier releases have stored. See install.md.
 
 * Sun Nov 22 2026 The pcmk-kpatch authors - 0.1.0-1
 - First release: agent, worker, command line, one node at a time, token, standby,
