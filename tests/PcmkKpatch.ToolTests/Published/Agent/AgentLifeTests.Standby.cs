@@ -90,7 +90,7 @@ internal sealed partial class AgentLifeTests
             _box.Act("monitor", ("OCF_RESKEY_CRM_meta_on_node", "n1"), ("OCF_RESKEY_notify", "/usr/bin/true"));
 
         Assert.That(_box.Started().Split('\n'), Has.One.EqualTo("--setenv=PCMK_KPATCH_NODE=n2"));
-        Assert.That(File.ReadAllText(_box.Runtime("announced")), Does.StartWith("overdue-run n2 has had the token"));
+        Assert.That(File.ReadAllText(_box.Runtime("announced")), Does.StartWith("overdue-run n2 has been in its"));
     }
 
     // The worker of this node waits until you act. Only if it waits for the other node, it has reported that.

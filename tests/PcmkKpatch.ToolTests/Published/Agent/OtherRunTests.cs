@@ -41,7 +41,7 @@ internal sealed class OtherRunTests : IDisposable
         if (isOurs)
             Says("pinned is down: the drain of n1 has stopped it", "pcs property set maintenance-mode=false");
         else
-            Assert.That(_box.Verb("status").Output, Does.StartWith("Services pinned is down\nRollout  n1 has"));
+            Assert.That(_box.Verb("status").Output, Does.StartWith("Services pinned is down\nRollout  n1 still"));
     }
 
     [Test]

@@ -33,7 +33,7 @@ internal sealed class ReleaseVerbTests : IDisposable
         var answer = Release(s_held);
         Assert.That((answer.ExitCode, answer.Errors), Is.EqualTo((0, "")), answer.ToString());
         Assert.That(
-            answer.Output, Does.Contain("taken from n3, and the rollout is halted").And.Contain("pcmk-kpatch status"));
+            answer.Output, Does.Contain("wait for n3, and the rollout is halted").And.Contain("pcmk-kpatch status"));
         var token = Token.Parse(_cib.Token!);
         Assert.That(
             (token.State, token.Node, token.Run, token.Boot), Is.EqualTo((TokenState.Halted, "n3", "run-1", "boot-1")));

@@ -280,8 +280,8 @@ public sealed partial class StatusDiagnosisTests
         var crashing = run with { ActionRequired = "the worker keeps crashing: oops. To do: end the standby" };
         const string StartWorker = "systemctl start pcmk-kpatch-run";
         Says(With(s_own), "n1 has an unfinished run but no worker", StartWorker, run);
-        Says(s_cluster, "unfinished run in phase drain", StartWorker, run);
-        Says(s_cluster with { InOurStandby = ["n1"] }, "unfinished run in phase drain", StartWorker, run);
+        Says(s_cluster, "n1 has an unfinished run but no worker", StartWorker, run);
+        Says(s_cluster with { InOurStandby = ["n1"] }, "n1 has an unfinished run but no worker", StartWorker, run);
         Says(s_cluster, "n1: the journal is damaged", StartWorker, damaged);
         Says(With(s_own), "n1 still counts as being in a run, but has none", "pcmk-kpatch abort");
         Says(s_cluster, "no node is being patched", null, waiting);

@@ -49,7 +49,7 @@ internal sealed partial class WatchTests : IDisposable
             $"""
             wait_for 'n3: '
             cibadmin --modify --allow-create -o crm_config --xml-text '{set}'
-            wait_for 'Token: halted'
+            wait_for 'Since: '
             """);
 
         Assert.That(answer.ExitCode, Is.EqualTo(2), answer.ToString());
@@ -57,7 +57,7 @@ internal sealed partial class WatchTests : IDisposable
             answer.Output,
             Does.Match("n3: .*\n(?s:.*)Z Rollout: halted by n2: \\?\\[2J\n")
                 .And.Match("Z To do: .*pcmk-kpatch resume\n")
-                .And.Match("Z Token: halted by n2 since "));
+                .And.Match(@"Z Since: \S+Z \(run "));
         Assert.That(answer.Output, Does.Not.Contain("\e"));
     }
 
