@@ -46,7 +46,8 @@ internal sealed class LockspacesTests : IDisposable
         new Lockspaces(_files.Root, name).WakeDaemon();
 
         using var connection = daemon.Accept();
-        connection.Blocking = false;
+        // If another test starts a process meanwhile, that has a copy of the socket until its exec.
+        connection.ReceiveTimeout = 120_000;
         Assert.That(connection.Receive(new byte[1]), Is.Zero);
     }
 
