@@ -38,7 +38,7 @@ internal sealed class LockspacesTests : IDisposable
     }
 
     [Test]
-    public void waking_the_daemon_connects_to_it_and_sends_nothing()
+    public async Task waking_the_daemon_connects_to_it_and_sends_nothing()
     {
         var name = Guid.NewGuid().ToString();
         using var daemon = Listen(name);
@@ -47,8 +47,8 @@ internal sealed class LockspacesTests : IDisposable
 
         using var connection = daemon.Accept();
         // If another test starts a process meanwhile, that has a copy of the socket until its exec.
-        connection.ReceiveTimeout = 120_000;
-        Assert.That(connection.Receive(new byte[1]), Is.Zero);
+        var received = await connection.ReceiveAsync(new byte[1]).WaitAsync(TimeSpan.FromMinutes(2));
+        Assert.That(received, Is.Zero);
     }
 
     [Test]
