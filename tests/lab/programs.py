@@ -82,15 +82,15 @@ def tools_of(release: str) -> tuple:
     return ("tests/with-pacemaker", release, *tool("&".join(["TestCategory!=Tool", "TestCategory!=Browser", *others])))
 
 
-# All unit tests that tests/coverage leaves out.
-FAULTS = "TestCategory=Long|FullyQualifiedName~SimulatorTests|FullyQualifiedName~PlantedMistake"
+# The same as in `make unit`.
+SOME_WORLDS = {"PCMK_KPATCH_WORLDS": "250", "PCMK_KPATCH_EVERY": "120", "DOTNET_TC_CallCountingDelayMs": "0"}
 
 # The category Tool has no tests, but the tools for `make soak` and `make replay`.
 PROGRAMS = (
     Program("tools", tool("TestCategory!=Browser&(TestCategory!=Long|TestCategory=Gate)"), "gate"),
-    Program("coverage", ("tests/coverage",), "gate", runs_anywhere=True),
-    Program("faults", unit(FAULTS), "gate", {"PCMK_KPATCH_EVERY": "120"}, runs_anywhere=True),
+    Program("unit", unit("TestCategory!=Tool"), "gate", SOME_WORLDS, runs_anywhere=True),
     Program("lint", ("tests/lint",), "gate", runs_anywhere=True),
+    Program("coverage", ("tests/coverage",)),
     Program("more-faults", unit("TestCategory=Long"), environment={"PCMK_KPATCH_EVERY": "24"}),
     Program("packages", ("tests/package/run",)),
     Program("slow-tools", tool("TestCategory!=Browser&TestCategory=Long&TestCategory!=Gate")),

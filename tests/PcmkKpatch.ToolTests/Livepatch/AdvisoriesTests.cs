@@ -5,6 +5,7 @@ using PcmkKpatch.ToolTests.Support;
 namespace PcmkKpatch.ToolTests.Livepatch;
 
 /// <summary>Can the reboot wait? With the real dnf, and a repository with advisories.</summary>
+[Category("Long")]
 [Parallelizable(ParallelScope.All)]
 internal sealed class AdvisoriesTests
 {
@@ -39,6 +40,7 @@ internal sealed class AdvisoriesTests
     });
 
     [Test]
+    [Category("Gate")]
     public void a_newer_patch_in_the_repository_may_fix_it() => Run(node =>
     {
         Publish(node, Update("TEST-1", "Important", "CVE-2023-6817"));

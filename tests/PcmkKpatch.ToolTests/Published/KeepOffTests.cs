@@ -9,6 +9,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// CIB of three nodes. The script in the place of crmadmin stops the agent on n1 if the constraint is there, as the
 /// cluster would.
 /// </summary>
+[Category("Long")]
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class KeepOffTests : IDisposable
@@ -37,6 +38,7 @@ internal sealed class KeepOffTests : IDisposable
     }
 
     [Test]
+    [Category("Gate")]
     public void keep_off_bans_the_agent_from_this_node_until_it_is_lifted()
     {
         var answer = KeepOff();
@@ -117,6 +119,7 @@ internal sealed class KeepOffTests : IDisposable
     }
 
     [Test]
+    [Category("Gate")]
     public void keep_off_is_refused_during_a_run()
     {
         var folder = Directory.CreateDirectory(_box.State(""));

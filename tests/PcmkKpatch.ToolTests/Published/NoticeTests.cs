@@ -7,6 +7,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// What the published binary writes to the real journal, and how it asks systemd to run the notify program. In the node
 /// lab, systemd runs it.
 /// </summary>
+[Category("Long")]
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class NoticeTests : IDisposable
@@ -56,6 +57,7 @@ internal sealed class NoticeTests : IDisposable
     }
 
     [Test]
+    [Category("Gate")]
     public void a_resume_is_logged_with_its_user_and_sent_to_the_notify_program()
     {
         Halted("no room\u001b[2J");
@@ -154,6 +156,7 @@ internal sealed class NoticeTests : IDisposable
     }
 
     [Test]
+    [Category("Gate")]
     public void an_unsafe_notify_program_is_not_run_and_the_command_succeeds()
     {
         Halted("no room");

@@ -7,6 +7,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// "hold" of the published binary, and what "status" shows of it, with the real cibadmin, crm_attribute and crm_mon on
 /// a CIB in a file.
 /// </summary>
+[Category("Long")]
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class HoldVerbTests : IDisposable
@@ -27,6 +28,7 @@ internal sealed class HoldVerbTests : IDisposable
     }
 
     [Test]
+    [Category("Gate")]
     public void a_node_is_held_until_the_hold_is_cleared()
     {
         Tells(["n2"], "^held: n2 by root\nNo run begins there\\. .* pcmk-kpatch hold --clear n2\n$");
@@ -157,6 +159,7 @@ internal sealed class HoldVerbTests : IDisposable
 
     [TestCase(0, "--all")]
     [TestCase(1, "--all", "--clear")]
+    [Category("Gate")]
     public void no_hold_is_placed_or_cleared_while_services_are_moving(int holds, params string[] words)
     {
         if (holds > 0)

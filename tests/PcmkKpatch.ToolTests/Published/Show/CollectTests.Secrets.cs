@@ -11,6 +11,7 @@ internal sealed partial class CollectTests
     private readonly List<string> _secrets = [];
 
     [Test]
+    [Category("Gate")]
     public void no_secret_is_in_the_archive_and_what_support_needs_is()
     {
         PlantAll();

@@ -6,6 +6,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// "collect" of the published binary, with the real cibadmin and crm_mon on a CIB in a file. The node lab runs it on a
 /// cluster.
 /// </summary>
+[Category("Long")]
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed partial class CollectTests : IDisposable

@@ -74,6 +74,7 @@ internal sealed partial class ReportTests
     }
 
     [Test]
+    [Category("Gate")]
     public void a_copy_that_has_failed_is_tried_again()
     {
         PatchOther();

@@ -7,6 +7,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// <summary>
 /// "report" of the published binary on n1, with the real cibadmin and crm_mon on a CIB of three nodes.
 /// </summary>
+[Category("Long")]
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed partial class ReportTests : IDisposable

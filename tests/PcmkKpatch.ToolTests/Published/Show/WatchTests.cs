@@ -6,6 +6,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// <summary>
 /// "status --watch" of the published binary, with and without a terminal (script(1) makes one), on a CIB in a file.
 /// </summary>
+[Category("Long")]
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed partial class WatchTests : IDisposable
@@ -40,6 +41,7 @@ internal sealed partial class WatchTests : IDisposable
     }
 
     [Test]
+    [Category("Gate")]
     public void each_change_is_printed_as_a_new_line()
     {
         const string Halted = "halted node=n2 run=r1 boot=b since=2026-01-31T22:15:00Z for=run build= by= why=%1B%5B2J";
