@@ -33,6 +33,7 @@ internal sealed partial class ReportTests : IDisposable
     }
 
     [Test]
+    [Category("Gate")]
     public void the_report_shows_the_whole_rollout_and_changes_nothing()
     {
         Rolled();
