@@ -7,7 +7,6 @@ public sealed class BootPathTests
 {
     private const string Config = "/boot/grub/grub.cfg";
     private const string Initramfs = $"/boot/initrd.img-{BootNode.Kernel}";
-    private const string Uuid = "7b1f5a0c-52d3-4c8e-9a61-0f3de2c4b7a9";
     private const string Gone = "UUID=00000000-1111-2222-3333-444444444444";
     private const string Timer = "TimersMonotonic={ OnBootUSec=3min 6s ; next_elapse=3min 6s }";
 
@@ -37,19 +36,19 @@ public sealed class BootPathTests
         node.Expect(ids);
     });
 
-    [TestCase($"UUID={Uuid} /new/folder ext4 defaults 0 2", "")]
+    [TestCase("UUID=$uuid /new/folder ext4 defaults 0 2", "")]
     [TestCase("$disk /srv/my\\134040data auto", "")]
     [TestCase("tmpfs /tmp tmpfs defaults\\nserver:/home /home nfs defaults\\n/none /mnt none bind", "")]
     [TestCase($"{Gone} /data ext4 nofail 0 2\\n/dev/sdz1 /mnt ext4 noauto 0 2", "")]
     [TestCase($"{Gone} /data ext4 defaults 0 2", "reboot.mount")]
     [TestCase("/dev/sdz1 /data ext4 defaults 0 2", "reboot.mount")]
     [TestCase("/swapfile none swap sw 0 0", "reboot.mount")]
-    [TestCase($"UUID={Uuid} /data xfs defaults 0 2", "reboot.mount")]
-    [TestCase($"UUID={Uuid} /data ext4 defaults, nofail 0 2", "reboot.unknown")]
+    [TestCase("UUID=$uuid /data xfs defaults 0 2", "reboot.mount")]
+    [TestCase("UUID=$uuid /data ext4 defaults, nofail 0 2", "reboot.unknown")]
     public void each_disk_that_fstab_needs_must_be_there(string lines, string ids) => BootNode.Run(node =>
     {
         node.AddDisk();
-        node.Do($"mkfs.ext4 -q -U {Uuid} $disk; printf \"{lines}\\n\" >/etc/fstab");
+        node.Do($"mkfs.ext4 -q -U $uuid $disk; printf \"{lines}\\n\" >/etc/fstab");
         node.Expect(ids);
     });
 
@@ -57,7 +56,7 @@ public sealed class BootPathTests
     [TestCase("server:/db /srv/db nfs noauto,x-systemd.automount", "reboot.managed")]
     [TestCase("server:/db /srv/db nfs noauto", "")]
     [TestCase("/srv/db/logs /var/log/db none bind", "reboot.managed")]
-    [TestCase($"UUID={Uuid} /mnt ext4 nofail", "reboot.managed")]
+    [TestCase("UUID=$uuid /mnt ext4 nofail", "reboot.managed")]
     [TestCase("/dev/mapper/my--vg-logs /mnt xfs nofail", "reboot.managed")]
     [TestCase("/dev/mapper/my--vg--2-logs /mnt xfs nofail", "")]
     public void fstab_must_not_mount_what_the_cluster_mounts(string line, string ids) => BootNode.Run(node =>
@@ -65,7 +64,7 @@ public sealed class BootPathTests
         node.Managed.Add(new("db", ManagedKind.MountPoint, "/srv/db"));
         node.Managed.Add(new("db", ManagedKind.Device, node.AddDisk()));
         node.Managed.Add(new("group", ManagedKind.VolumeGroup, "my-vg"));
-        node.Do($"mkfs.ext4 -q -U {Uuid} $disk; echo '{line}' >/etc/fstab");
+        node.Do($"mkfs.ext4 -q -U $uuid $disk; echo \"{line}\" >/etc/fstab");
         node.Expect(ids);
     });
 
@@ -94,8 +93,8 @@ public sealed class BootPathTests
                         cryptsetup token import $disk
                 }
                 echo key >/etc/key
-                cryptsetup luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000 --uuid {{Uuid}} $disk /etc/key
-                echo 'data UUID={{Uuid}} {{rest}}' >/etc/crypttab
+                cryptsetup luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000 --uuid $uuid $disk /etc/key
+                echo "data UUID=$uuid {{rest}}" >/etc/crypttab
                 {{change}}
                 """);
             node.Expect(ids);

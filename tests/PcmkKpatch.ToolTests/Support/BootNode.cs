@@ -56,6 +56,9 @@ internal sealed class BootNode
 
     private readonly List<string> _disks = [];
 
+    // Each namespace sees all loop devices, so findfs would also find the disk of another test run by its UUID.
+    private readonly Guid _uuid = Guid.NewGuid();
+
     /// <summary>What the cluster manages.</summary>
     public List<ManagedItem> Managed { get; } = [];
 
@@ -104,10 +107,10 @@ internal sealed class BootNode
         return _disks[^1];
     }
 
-    /// <summary>Runs a script that must succeed.</summary>
+    /// <summary>Runs a script that must succeed. $uuid is a UUID for the disk.</summary>
     public string Do(string script, params string[] arguments)
     {
-        var answer = Shell.Script($"set -e; disk={_disks.LastOrDefault()}\n{script}", arguments);
+        var answer = Shell.Script($"set -e; disk={_disks.LastOrDefault()} uuid={_uuid}\n{script}", arguments);
         Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
         return answer.Output.Trim();
     }
