@@ -135,3 +135,24 @@ def test_a_failed_scriptlet_parks_its_node_and_no_other_node_is_updated(updates)
     assert lab.on(1, ["cat", "/var/lib/programs-installed"]).stdout.count("app-3 outside") == 3
     assert [now != before for now, before in zip(updates.boots(), boots, strict=True)] == [True, True, False]
     assert updates.versions("app") == ["3"] * 3 and all(map(rollout.patched, rollout.nodes)) and lab.fences() == []
+
+
+def test_a_node_in_your_own_standby_is_left_out_and_follows_with_the_next_update(updates):
+    rollout, lab = updates.rollout, updates.lab
+    updates.offer(lib=3)
+    lab.on(1, "pcs node standby node2 --wait=120", timeout=180)
+    boots, former = updates.boots(), updates.versions("lib")[1]
+
+    result = updates.request("--yes")
+
+    assert result.ok and "Left out node2: " in " ".join(result.stdout.split())
+    lab.wait_until("the update has ended", lambda: not updates.is_requested() and rollout.token() == "free", 900, interval=2)
+    assert updates.versions("lib") == ["3", former, "3"] and updates.boots()[1] == boots[1] and rollout.in_standby() == ["node2"]
+
+    lab.on(1, "pcs node unstandby node2")
+    updates.wait_done()
+    boots = updates.boots()
+    assert updates.request("--yes").ok
+    updates.wait_done()
+    assert [now != before for now, before in zip(updates.boots(), boots, strict=True)] == [False, True, False]
+    assert updates.versions("lib") == ["3"] * 3 and lab.fences() == []
