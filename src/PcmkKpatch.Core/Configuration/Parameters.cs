@@ -266,6 +266,9 @@ public static class Parameters
 
     public static bool IsPackage(string patch) => patch == Package;
 
+    /// <summary>The same value of the parameter patch, but only for what the node has already.</summary>
+    public static string WithoutDnf(string patch) => IsPackage(patch) ? s_patch.Default! : patch;
+
     /// <summary>The file that the parameter patch names for that kernel; null for "installed" and "package".</summary>
     public static string? PatchPath(string patch, string release)
     {

@@ -52,7 +52,9 @@ internal sealed class UndoSteps(RunContext context) : PhaseSteps(context)
             return null;
         new UpdatePreparation(Ports, Clock).Step(parked.Policy);
         var task = request.At > Now.Wall ? null : DueWork.ReadUpdate(request, Ports.Kernel.Read(), Ports);
-        return task is { Unusable: null } ? WithPatch(task.Work, parked.Policy) : null;
+        // This node is drained, so it must not wait for a repository. It still has the patch of its former kernel.
+        var offline = parked.Policy with { Patch = Parameters.WithoutDnf(parked.Policy.Patch) };
+        return task is { Unusable: null } ? WithPatch(task.Work, offline) : null;
     }
 
     // It still returns what it has drained, and makes the calls of the hook that it owes.

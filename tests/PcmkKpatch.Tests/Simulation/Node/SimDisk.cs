@@ -119,6 +119,12 @@ internal sealed class SimDisk
             : new PatchChoice.None();
     }
 
+    /// <summary>What is left if the newest patch is in a package that is not installed.</summary>
+    public PatchChoice ChoosePersisted(string release) =>
+        Boot.Modules.FindLast(module => module.Release == release) is { } persisted
+            ? new PatchChoice.Found(persisted)
+            : new PatchChoice.None();
+
     /// <summary>The probation of this boot has ended, or the node was shut down cleanly.</summary>
     public void EndProbation(string boot)
     {

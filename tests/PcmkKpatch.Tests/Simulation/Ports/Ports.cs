@@ -171,6 +171,10 @@ internal sealed partial class SimPorts(World world, SimNode node)
     PatchChoice IKernel.Choose(string patch, string release) => Call("Kernel.Choose", () =>
     {
         var choice = node.Disk.Choose(patch, release);
+        // If a story does not set patch=package, "installed" stands for that, too.
+        if (patch == "installed" && Parameters.IsPackage(world.Policy.Patch)
+            && choice is PatchChoice.Found { Module.Package: not null })
+            return node.Disk.ChoosePersisted(release);
         if (patch[0] != '/' && choice is PatchChoice.Found { Module.Package: not null })
             world.Laws.AsksForPackages(node);
         return choice;

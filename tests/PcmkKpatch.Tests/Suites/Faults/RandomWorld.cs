@@ -50,6 +50,8 @@ internal static class RandomWorld
             PublishingMayFail = HasDefaults(seed),
         });
         DrawNodes(world, random);
+        if (world.Nodes.Exists(node => node.Disk.Installed?.Package is not null))
+            world.Policy = world.Policy with { Patch = "package" };
         DrawNewKernel(world, more);
         // Such a world is about many waiting nodes, so only a few have a patch to load.
         if (world.Nodes.Count == 32)

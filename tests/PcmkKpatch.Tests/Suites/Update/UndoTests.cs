@@ -44,6 +44,20 @@ public sealed class UndoTests
     }
 
     [Test]
+    public void the_parked_node_takes_its_former_patch_and_asks_no_repository_for_a_newer_one()
+    {
+        var story = new Story(Timing.Policy with { Patch = "package" }).UntilAllPatched();
+        var failed = FailTrial(story.World);
+        failed.Disk.Installed = SimDisk.Packaged(2);
+
+        story.World.Admin.Updates.Undo();
+
+        story.Until(() => failed.Disk.Last is { Work.IsUndo: true }, "its undo has ended", s_long);
+        Assert.That((failed.Disk.Last!.Verdict, failed.Kernel.View().InForce),
+            Is.EqualTo((Verdict.Patched, SimDisk.Patch(1).Name)));
+    }
+
+    [Test]
     public void it_never_starts_by_itself()
     {
         var story = new Story();
