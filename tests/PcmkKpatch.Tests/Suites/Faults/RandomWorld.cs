@@ -50,8 +50,6 @@ internal static class RandomWorld
             PublishingMayFail = HasDefaults(seed),
         });
         DrawNodes(world, random);
-        if (world.Nodes.Exists(node => node.Disk.Installed?.Package is not null))
-            world.Policy = world.Policy with { Patch = "package" };
         DrawNewKernel(world, more);
         // Such a world is about many waiting nodes, so only a few have a patch to load.
         if (world.Nodes.Count == 32)
@@ -156,6 +154,9 @@ internal static class RandomWorld
             if (skewed)
                 node.ClockError = TimeSpan.FromSeconds(random.Next(-5000, 5000));
         }
+
+        if (world.Nodes.Exists(node => node.Disk.Installed?.Package is not null))
+            world.Policy = world.Policy with { Patch = "package" };
     }
 
     // An administrator has installed a newer kernel. It may not start, and there may be no patch for it.
