@@ -91,8 +91,11 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         }
         catch (ToolFailedException) when (before is { Phase: Phase.Parked } && step.Run!.Phase == Phase.Parked)
         {
-            // Only what it tells you has changed, and that must reach you.
-            return step;
+            // Only what it tells you has changed, and that must reach you. The next tick would read the old run, so
+            // a step that is due at once is taken here.
+            return step.After == TimeSpan.Zero
+                ? Write(WithPhaseStart(new NodeRun(ports, clock).Step(step.Run), before), before)
+                : step;
         }
         catch (ToolFailedException e) when (before is not null)
         {

@@ -22,6 +22,24 @@ public sealed partial class BadChangeTests
     }
 
     [Test]
+    public void a_node_with_a_full_disk_says_why_its_services_stay_and_they_leave_when_it_can_write()
+    {
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
+        story.UntilPhase(story.B, Phase.Trial);
+        story.World.Admin.Configure("pins db", c => c with { Bans = [("db", "nodeb")] });
+        story.AtPhase(story.A, Phase.Parked, _ => story.A.FailingTool = ("Journal.Write", TimeSpan.MaxValue));
+
+        story.Until(() => story.A.Worker.LastMessage.Contains("(drain.stranded)"), "it says why they stay", s_long);
+        story.World.Run(TimeSpan.FromMinutes(5));
+        Assert.That(story.A.Disk.Journal!.WhyServicesStay, Is.Empty);
+        Assert.That(story.A.Runtime.RequiredAction, Does.Contain("(drain.stranded)"));
+        story.A.FailingTool = default;
+        story.World.Admin.UndoConfiguration();
+
+        ExpectRefuge(story, bad, "app", isParked: true);
+    }
+
+    [Test]
     public void a_failed_node_takes_a_service_back_until_you_have_fixed_why_it_does_not_start_elsewhere()
     {
         var story = FailEvacuation();
