@@ -29,8 +29,9 @@ internal sealed class NodePlanner(
         _ when config.IsKnown(out var known, out _) && AgentChecks.FindKeptAway(known, node.Name) is { } kept =>
             $"the constraint {kept.Id} keeps the agent off it",
         { Standby: true } when node.Published(AttributeNames.State) is null =>
-            "it is in standby, where the agent does not run. To patch it, run on "
-                + $"{node.Name}: pcs resource debug-start {AgentId} --full",
+            "it is in standby, where the agent does not run. " + (purpose == PlanPurpose.Update
+                ? "Repeat this command when it is back"
+                : $"To patch it, run on {node.Name}: pcs resource debug-start {AgentId} --full"),
         _ => null,
     };
 

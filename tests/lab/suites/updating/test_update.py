@@ -145,7 +145,8 @@ def test_a_node_in_your_own_standby_is_left_out_and_follows_with_the_next_update
 
     result = updates.request("--yes")
 
-    assert result.ok and "Left out node2: " in " ".join(result.stdout.split())
+    preview = " ".join(result.stdout.split())
+    assert result.ok and "Left out node2: it is in standby, where the agent does not run. Repeat this command" in preview
     lab.wait_until("the update has ended", lambda: not updates.is_requested() and rollout.token() == "free", 900, interval=2)
     assert updates.versions("lib") == ["3", former, "3"] and updates.boots()[1] == boots[1] and rollout.in_standby() == ["node2"]
 
