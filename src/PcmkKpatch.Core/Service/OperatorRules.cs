@@ -34,6 +34,9 @@ public static class OperatorRules
             new("this node is only waiting for its turn, and nothing was changed. " + (token?.State == TokenState.Parked
                 ? NameHolder(token, waiting.Node)
                 : $"To prevent that its run begins: pcmk-kpatch hold {waiting.Node.AsWord()}")),
+        { Run.Phase: Phase.Repair } => new("this node is half updated, so it must not join the cluster. Fix the cause, "
+            + "and repeat its update: pcmk-kpatch update --repair. Only if you have repaired it by hand: "
+            + "rm /var/lib/pcmk-kpatch/updating && pcs cluster start, and then repeat this command"),
         _ => new(Refusal: null, WritesRequest: true),
     };
 

@@ -114,13 +114,12 @@ internal sealed class MembershipSteps(RunContext context) : PhaseSteps(context)
             : next with { Message = $"this run loads no patch: {obstacle}" };
     }
 
-    // Half of Pacemaker may be new. If it crashed, the node would be fenced, so it does not even join in standby.
+    // Half of Pacemaker may be new. If it crashed, the node would be fenced, so it does not even join in standby, and
+    // an abort does not count.
     public Outcome WaitForRepair(Run run)
     {
         if (Ports.Updater.IsRepairRequested())
             return Departure.BeginRepair(run);
-        if (Ports.Host.IsAbortRequested())
-            return ReturnToService(run with { Reason = $"{run.Reason}; then {Stops.DescribeAbort()}" });
         if (!Ports.Software.IsBlocked())
             return LeaveParked(run with { Reason = ParkedAdvice.AfterUpdate + run.Reason });
         var issue = Catalogue.UpdateIncomplete.With(run.Node, run.Reason);

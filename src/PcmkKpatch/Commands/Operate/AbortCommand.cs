@@ -10,8 +10,9 @@ internal sealed class AbortCommand(ITokenStore tokens, IHost host)
         _ => new AbortCommand(services.Tokens, services.Host).Execute())
     {
         Description = "Ends the run on this node: removes a patch that is not in force yet, keeps one that is in "
-            + "force, and ends the standby. The rollout halts. Also returns a parked node to service. After an abort "
-            + "in the pause, the patch is still set up to be loaded at boot. After one in the soak, it is not.",
+            + "force, and ends the standby. The rollout halts. Also returns a parked node to service, but not one "
+            + "that is half updated. After an abort in the pause, the patch is still set up to be loaded at boot. "
+            + "After one in the soak, it is not.",
         Example = "pcmk-kpatch abort",
     };
 

@@ -2,8 +2,8 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 
 /// <summary>
 /// Law 14. Packages only change on a node that is out of the cluster, and only after all nodes have theirs and agree on
-/// the versions. A node that is half updated neither joins nor reboots, unless an administrator says so. And law 9: a
-/// node only counts as updated if it has all packages, and has booted with them.
+/// the versions. A node that is half updated neither joins nor reboots. And law 9: a node only counts as updated if it
+/// has all packages, and has booted with them.
 /// </summary>
 internal sealed class UpdatedOutside(World world) : Law(world)
 {
@@ -14,8 +14,6 @@ internal sealed class UpdatedOutside(World world) : Law(world)
             && files.FirstOrDefault(node.Packages.Unfinished.Contains) is { } package)
             Violated($"{node} reports {package.Name} as updated, although its scriptlet has failed");
     }
-
-    private readonly HashSet<SimNode> _aborted = [];
 
     public override void StandbyAsked(SimNode node, bool set)
     {
@@ -31,12 +29,9 @@ internal sealed class UpdatedOutside(World world) : Law(world)
 
     public override void Installing(SimNode node, PreparedUpdate update)
     {
-        _aborted.Remove(node);
         if (node.Partition is not null || !node.Packages.IsClusterBlocked)
             Violated($"{node} changes its packages while the cluster can run there");
     }
-
-    public override void AbortRequested(SimNode node) => _aborted.Add(node);
 
     public override void Joining(SimNode node) => CheckWhole(node, "joins");
 
@@ -58,7 +53,7 @@ internal sealed class UpdatedOutside(World world) : Law(world)
 
     private void CheckWhole(SimNode node, string does)
     {
-        if (node.Packages.IsInstalling || (node.Packages.IsHalfUpdated && !_aborted.Contains(node)))
+        if (node.Packages.IsInstalling || node.Packages.IsHalfUpdated)
             Violated($"{node} {does} while it is half updated");
     }
 }

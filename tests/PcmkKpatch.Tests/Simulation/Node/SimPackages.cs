@@ -105,7 +105,7 @@ internal sealed class SimPackages(World world, SimNode node)
 
     /// <summary>The node is out of the cluster, and its worker has said that you must act.</summary>
     public bool IsWaitingForYou => node.Runtime.RequiredAction is not null && !IsRepairRequested
-        && !node.IsAbortRequested
+        && (!node.IsAbortRequested || node.Disk.Journal?.Phase is Phase.Repair)
         && (node.Disk.Journal?.Phase is Phase.Repair or Phase.Join || (node.Disk.Journal is null && IsClusterBlocked));
 
     public bool IsInstalling => node.PoweredOn && _running?.Boot == node.BootCount;

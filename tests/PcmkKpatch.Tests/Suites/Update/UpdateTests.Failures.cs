@@ -140,24 +140,29 @@ public sealed partial class UpdateTests
     }
 
     [Test]
-    public void an_abort_returns_a_node_that_you_have_repaired_by_hand()
+    public void an_abort_does_not_let_a_half_updated_node_join([Values] bool wasTypedJustBefore)
     {
         var story = Failing(TransactionOutcome.Killed).UntilEnded();
 
         story.World.Admin.Abort(story.A);
+        Assert.That(story.A.IsAbortRequested, Is.False);
+        story.A.IsAbortRequested = wasTypedJustBefore;
+        story.World.Run(TimeSpan.FromMinutes(5));
 
-        story.UntilEnded().ExpectEnd(Verdict.UpdateFailed, TokenState.Halted);
-        Assert.That(story.InOurStandby(story.A), Is.False);
+        Assert.That(story.A is { Partition: null, Disk.Journal.Phase: Phase.Repair }, Is.True);
     }
 
     [Test]
-    public void a_node_on_which_you_start_the_cluster_by_hand_is_parked()
+    public void a_node_that_you_have_repaired_by_hand_is_parked_until_you_abort()
     {
         var story = Failing(TransactionOutcome.Killed).UntilEnded();
 
         story.World.Admin.Updates.RepairByHand(story.A);
-
         Assert.That(story.UntilEnded().Token.State, Is.EqualTo(TokenState.Parked));
+        story.World.Admin.Abort(story.A);
+
+        story.UntilEnded().ExpectEnd(Verdict.UpdateFailed, TokenState.Halted);
+        Assert.That(story.InOurStandby(story.A), Is.False);
     }
 
     [Test]

@@ -148,3 +148,21 @@ def test_after_apt_has_failed_its_node_stays_out_until_the_repair_and_then_reboo
     updates.repair(1)
     updates.wait_done()
     assert versions(lab) == ["3 installed"] * 2 and not set(boots) & set(updates.boots()) and lab.fences() == []
+
+
+def test_after_a_repair_by_hand_the_commands_that_abort_names_return_the_node(rollout):
+    lab, updates = rollout.lab, Updates(rollout, None)
+    offer(lab, 4)
+    lab.on(1, "touch /etc/app-fails")
+    assert updates.request("--hook", "--yes", index=2).ok
+    lab.wait_until("node1 says what to do", lambda: "update --repair" in updates.told(1), 300)
+    by_hand = "rm /var/lib/pcmk-kpatch/updating && pcs cluster start"
+
+    refused = lab.on(1, ["pcmk-kpatch", "abort"], check=False)
+
+    assert refused.exit_code == 1 and by_hand in refused.stderr and not lab.on(1, "pgrep -x corosync", check=False).ok
+    lab.on(1, f"rm /etc/app-fails && dpkg --configure --pending && {by_hand}", timeout=120)
+    lab.wait_until("node1 is parked", lambda: lab.online(1) and rollout.token().startswith("parked"), 120)
+    lab.on(1, ["pcmk-kpatch", "abort"], timeout=300)
+    assert rollout.in_standby() == [] and rollout.token().startswith("halted")
+    assert versions(lab) == ["4 installed", "3 installed"] and lab.fences() == []

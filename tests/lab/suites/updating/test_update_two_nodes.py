@@ -65,6 +65,8 @@ def test_if_that_repair_fails_too_the_node_stays_out_until_you_repair_it(updates
     status = lab.on(1, ["pcmk-kpatch", "status"], check=False)
     assert status.exit_code == 2 and "pcmk-kpatch update --repair" in status.stdout
     assert "update --repair" in lab.on(1, "cat /run/issue.d/pcmk-kpatch.issue").stdout
+    refused = lab.on(1, ["pcmk-kpatch", "abort"], check=False)
+    assert refused.exit_code == 1 and "half updated" in refused.stderr
     lab.on(1, "systemctl start corosync pacemaker")
     assert not lab.on(1, "pgrep -x 'corosync|pacemakerd'", check=False).ok
     assert rollout.token().startswith("held node=node1") and updates.versions("lib") == ["2 3 3", "2"]
