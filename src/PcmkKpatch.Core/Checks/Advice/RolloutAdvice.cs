@@ -57,7 +57,14 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
             return $"{FindFirstStep(verdict, node, hasPatch: false)}. Then {Resume}. Or {ParkedAdvice.HowToUndo}";
         // With "resume" alone, a node would be drained for the same again.
         if (isChangeBad && isOpen)
-            return $"withdraw the update, so that no node gets it again: pcmk-kpatch update --cancel && {Continue}";
+        {
+            var first = Update!.Kind == UpdateKind.Approved
+                ? "first give all nodes an approved file without this update, or they request it again. Then "
+                : "";
+            return $"{first}withdraw the update, so that no node gets it again: pcmk-kpatch update --cancel && "
+                + Continue;
+        }
+
         var step = FindFirstStep(verdict, node, hasPatch: HaltingRun?.Patch is not null);
         return step is null ? Resume : $"{step}. Then {Resume}";
     }

@@ -53,6 +53,9 @@ public sealed class AdviceTests
         var advice = new RolloutAdvice(Views.Cluster, s_halted, [new("a", [RunSummary.Of(failed)])]);
 
         Assert.That((advice with { Update = request }).HowToContinue(), Does.EndWith($"update --cancel && {Resume}"));
+        Assert.That(
+            (advice with { Update = request with { Kind = UpdateKind.Approved } }).HowToContinue(),
+            Does.StartWith("first give all nodes an approved file without this update"));
         advice = advice with { Histories = [new("a", [RunSummary.Of(failed with { Verdict = Verdict.Unhealthy })])] };
         Assert.That((advice with { Update = request }).HowToContinue(), Does.EndWith(": pcmk-kpatch update --undo"));
     }
