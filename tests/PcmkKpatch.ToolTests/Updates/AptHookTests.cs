@@ -87,6 +87,28 @@ internal sealed class AptHookTests : IDisposable
         Assert.That(ReadInstalled(), Is.EqualTo("3 half-configured"));
     }
 
+    [Test]
+    public void a_package_whose_dependency_is_gone_is_not_removed()
+    {
+        Run($"offer app 3 lib; apt-get update; dpkg --unpack debs/app_3_all.deb; if {s_hook} drained; then exit 1; fi");
+
+        Assert.That(ReadInstalled(), Is.EqualTo("3 unpacked"));
+    }
+
+    [Test]
+    public void a_configuration_file_that_you_have_changed_stays()
+    {
+        var text = Run($"""
+            mkdir -p app$PWD; echo $PWD/app.conf >app/DEBIAN/conffiles
+            echo 3 >app$PWD/app.conf; offer app 3; dpkg --install debs/app_3_all.deb
+            echo yours >app.conf
+            echo 4 >app$PWD/app.conf; offer app 4; {s_hook} before-drain; {s_hook} drained
+            cat app.conf
+            """);
+
+        Assert.That((ReadInstalled(), text.TrimEnd().Split('\n')[^1]), Is.EqualTo(("4 installed", "yours")));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private string ReadInstalled() => Run("dpkg-query --show --showformat '${Version} ${db:Status-Status}' app");

@@ -76,6 +76,21 @@ public sealed class HanaChecksTests
         Assert.That(refusal?.Id, Is.EqualTo(id));
     }
 
+    [TestCase("", "hana.no-register")]
+    [TestCase("hana.no-register=off,hana.takeover=refuse", "hana.takeover")]
+    public void a_gate_keeps_the_primary_on_a_node_that_has_failed_without_a_drain(string gates, string id)
+    {
+        var story = new Story();
+        story.Until(() => story.A.Partition is not null, "the node has joined");
+        var policy = Timing.Policy with { Drain = DrainMode.None, Rollback = Rollback.None, Gates = gates };
+        var preflight = new Preflight(SimPorts.Of(story.World, story.A), policy, "a", default)
+        {
+            Cluster = Hana(Classic, "a", "b").With("b", b => b.Publishing(("master-hana", "100"))),
+        };
+
+        Assert.That(preflight.FindWhyNoEvacuation()?.Id, Is.EqualTo(id));
+    }
+
     private static IEnumerable<Issue> Check(string node, ClusterView view, string? register) =>
         HanaChecks.Check(node, view, () => Views.Config with { Hana = [new("hana", "XYZ", register)] });
 

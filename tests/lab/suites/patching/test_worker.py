@@ -42,7 +42,7 @@ def test_it_is_confined_and_alone_and_keeps_its_package(rollout, loading):
     for setting in ("NoNewPrivileges=yes", "RestrictRealtime=yes", "LockPersonality=yes", "SystemCallArchitectures=native",
                     "AF_NETLINK", "cap_sys_module"):
         assert setting in shown, shown
-    assert "cap_sys_time" not in shown, shown
+    assert "cap_sys_time" not in shown and "AF_PACKET" not in shown, shown
     # The worker shares the node's mount namespace. Otherwise a file system that a resource unmounts would stay mounted for it.
     assert lab.on(2, f"readlink /proc/{worker(lab, 2)}/ns/mnt").stdout == lab.on(2, "readlink /proc/1/ns/mnt").stdout
 
