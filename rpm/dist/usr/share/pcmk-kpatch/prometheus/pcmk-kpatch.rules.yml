@@ -79,7 +79,7 @@ groups:
           description: "Vendors support this only for a limited time. See pcmk-kpatch status."
 
       - alert: PcmkKpatchPatchDue
-        # A hold or the maintenance mode prevents runs without a notice, and may have been forgotten.
+        # A hold or the maintenance mode prevents runs, and may have been forgotten.
         expr: pcmk_kpatch_patch_due == 1 or pcmk_kpatch_unknown{what="patch"} == 1
         for: 14d
         labels:
