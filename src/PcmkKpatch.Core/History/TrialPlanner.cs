@@ -15,14 +15,15 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
     /// <param name="node">This node.</param>
     /// <param name="wanted">What it is to get.</param>
     /// <param name="isKernelNew">It reboots.</param>
-    /// <param name="isUndo">Then a node that has the kernel without the update has not changed at all.</param>
+    /// <param name="isUndo">Then a node that has the kernel without the update may not have changed at all.</param>
     public IReadOnlyList<TrialSubject> FindSubjects(
         string node, TrialSubject wanted, bool isKernelNew, bool isUndo = false)
     {
         TrialSubject[] whole = isKernelNew ? [wanted, wanted with { Patch = null }] : [wanted];
         // The first node of an update may get a patch or a kernel that another node has got without it.
-        var parts = whole.Where(subject => subject.Update is not null && !isUndo)
+        var parts = whole.Where(subject => subject.Update is not null)
             .Select(subject => subject with { Update = null })
+            .Where(part => !isUndo || IsPatchOnItsWay(node, part))
             .Where(part => view.Node(node) is not { } own || !part.IsPublishedBy(own));
         var (subjects, nodes) = (new List<TrialSubject>(), new HashSet<string>());
         foreach (var subject in whole.Concat(parts))
@@ -69,6 +70,11 @@ public sealed class TrialPlanner(ClusterView view, IReadOnlyList<NodeHistory> hi
 
     /// <summary>False if no worker will ever answer there, because the agent is stopped.</summary>
     public static bool CanAnswer(ClusterView view, string node) => view.FindNodesWithAgent().Contains(node);
+
+    // The last run of another node has loaded this patch, and this node has never had it.
+    private bool IsPatchOnItsWay(string node, TrialSubject subject) =>
+        subject.Patch is { } patch && !FindRuns(node).Any(run => run.IsGood && run.Patch == patch)
+        && FindPatched(node, subject).Any(other => FindLastRun(other) is { Updated: null } last && last.Patch == patch);
 
     // If its run has failed after the trial, it may not have published the patch.
     private bool MayWait(NodeView node, TrialSubject subject) =>

@@ -157,6 +157,24 @@ public sealed class UndoTests
     }
 
     [Test]
+    public void a_patch_that_is_new_to_the_node_has_its_trial_before_the_undo_loads_it()
+    {
+        var story = UpdateTests.Requested(new() { Policy = Parameters.Defaults with { Order = "nodea,nodeb,nodec" } });
+        var world = story.World;
+        story.UntilPhase(story.A, Phase.Soak).A.Kernel.Warn();
+        story.UntilEnded().World.Admin.ReturnToService(story.A);
+        story.UntilEnded().World.Admin.Hold(story.A);
+        world.Nodes.ForEach(node => node.Disk.Installed = SimDisk.Patch(1));
+        world.Admin.Updates.Undo();
+        story.Until(() => story.B.Disk.Journal?.Phase == Phase.Soak, "nodeb has the patch", s_long);
+
+        world.Admin.ClearHold(story.A);
+
+        ExpectAllBack(story);
+        Assert.That(story.A.Disk.Last!.Trial?.Subject.Patch, Is.EqualTo(SimDisk.Patch(1).Name));
+    }
+
+    [Test]
     public void a_halt_of_the_undo_itself_stays()
     {
         var story = UpdateTests.Requested().UntilEnded();
