@@ -22,8 +22,8 @@ public static class ReplicaChecks
         string node, ClusterView view, string? hook, IImpactForecast forecast)
     {
         var primaries = view.ActiveOn(
-            node, resource => resource.Promoted && resource.Agent.EndsWith(":pgsql", StringComparison.Ordinal));
-        if (primaries.Count == 0 || (hook is not null && forecast.Replicas.IsCalledBy(Catalogue.PgsqlHook, hook)))
+            node, resource => resource.Promoted && AgentProfile.Of(resource) is PgsqlProfile);
+        if (primaries.Count == 0 || PgsqlProfile.RemovesLockFile(hook, forecast))
             return [];
         var issues = primaries.Select(primary => Catalogue.PgsqlLockFile.With(node, primary));
         return hook is null ? issues : issues.Select(issue => Catalogue.BesideYourHook(issue, hook));
@@ -40,7 +40,7 @@ public static class ReplicaChecks
             var replicas = view.Resources.Where(other => other.Active && other.Id == primary.Id)
                 .SelectMany(other => other.Nodes).Where(name => !IsHere(name))
                 .Select(view.Node).OfType<NodeView>().ToList();
-            if (replicas.Count == 0 || IsChosenLate(primary, replicas)
+            if (replicas.Count == 0 || AgentProfile.Of(primary).ElectsLate(primary, view)
                 || !replicas.TrueForAll(replica => IsBehind(primary, replica)))
                 continue;
             var scores = replicas.Select(replica => $"{replica.Name} ({DescribeScore(primary, replica)})");
@@ -54,12 +54,6 @@ public static class ReplicaChecks
     // may be on the node that runs its container.
     private static bool IsBehind(ResourceView primary, NodeView replica) => ScoreOf(primary, replica) is var score
         && (score.StartsWith('-') || (score.Length == 0 && primary.Bundle is null));
-
-    // These agents raise a score only after the primary has stopped, however well the replication works.
-    private static bool IsChosenLate(ResourceView primary, List<NodeView> replicas) =>
-        primary.Agent.EndsWith(":mariadb", StringComparison.Ordinal)
-        || (replicas.Count > 1 && replicas.Exists(
-            replica => replica[$"{primary.Id}-data-status"].StartsWith("STREAMING|", StringComparison.Ordinal)));
 
     private static string DescribeScore(ResourceView primary, NodeView replica) =>
         ScoreOf(primary, replica) is { Length: > 0 } score ? $"promotion score {score}" : "no promotion score";

@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Core.Checks;
 
 /// <summary>
-/// Law 16: a primary is only drained with evidence that a replica has its data. <see cref="ReplicaTable"/> says where
+/// Law 16: a primary is only drained with evidence that a replica has its data. <see cref="AgentProfile"/> says where
 /// that is found. Your gate_command counts if there is none, but never against what the database or its agent says.
 /// </summary>
 /// <param name="ports">The ports of the node that asks.</param>
@@ -11,7 +11,6 @@ namespace PcmkKpatch.Core.Checks;
 /// <param name="now">The time.</param>
 public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string node, Policy policy, DateTimeOffset now)
 {
-    private const string SapInstance = "heartbeat:SAPInstance";
     private const string ShowResources = "crm_mon -1rf";
 
     // SAP's ERS copies the locks after its start, and its agent does not say when it has finished. And any replica
@@ -29,7 +28,7 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
     // One instance of each resource whose primary needs the node.
     private IEnumerable<ResourceView> FindPrimaries() =>
         from resource in view.Resources
-        where resource.Active && !ReplicaTable.HoldsNoData(resource)
+        where resource.Active && AgentProfile.Of(resource).HoldsData
         group resource by resource.Id into instances
         where instances.Any(IsPrimary)
         let here = instances.Where(instance => instance.Nodes.Any(IsHere)).ToList()
@@ -38,45 +37,39 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
 
     private static bool IsPrimary(ResourceView instance) => instance.Role is "Promoted" or "Promoting";
 
-    // A site of SAP HANA may have several nodes. And a primary of DRBD without a good disk uses that of its replica.
-    private bool IsPartOfPrimary(List<ResourceView> instances)
-    {
-        var first = instances[0];
-        if (HanaDefinition.IsAgent(first.Agent))
-            return HanaChecks.IsPrimary(node, Replicas.ReadParameter(first.Id, "SID") ?? "", instances, view);
-        return ReplicaTable.Find(first) is { Tool: ReplicaTool.Drbdsetup } rule
-            && !FindReplicas(first.Id).Exists(other => rule.Read(other) == ReplicaState.CaughtUp);
-    }
+    private bool IsPartOfPrimary(List<ResourceView> instances) =>
+        AgentProfile.Of(instances[0]).IsPartOfPrimary(node, instances, FindReplicas(instances[0].Id), view, Replicas);
 
     private Issue? Check(ResourceView primary)
     {
         var replicas = FindReplicas(primary.Id);
-        if (ReplicaTable.NameOf(primary) == SapInstance)
+        var profile = AgentProfile.Of(primary);
+        if (profile is SapInstanceProfile)
             return CheckErs(primary, replicas, ShowResources);
-        if (ReplicaTable.Find(primary) is not { } rule)
+        if (!profile.IsKnown)
             return Catalogue.ReplicaUnknown.With(node, primary.Id, $"its agent {primary.Agent} is not known to us");
         if (replicas.Count == 0)
             return Catalogue.ReplicaBehind.With(node, primary.Id, "no replica runs on another node", ShowResources);
-        var published = replicas.ToLookup(rule.Read, replica => replica.Node);
+        var published = replicas.ToLookup(profile.Read, replica => replica.Node);
         List<NodeView> possible = [.. published[ReplicaState.CaughtUp], .. published[ReplicaState.Unknown]];
-        var answer = possible.Count > 0 ? Ask(rule, primary, possible) : Fact.Known<IReadOnlyList<string>>([]);
+        var answer = possible.Count > 0 ? Ask(profile, primary, possible) : Fact.Known<IReadOnlyList<string>>([]);
         if (answer.IsKnown(out var caughtUp, out var why))
-            return CheckSuccessor(primary, rule, replicas, caughtUp);
-        if (published.Contains(ReplicaState.CaughtUp))
-            return CheckSuccessor(primary, rule, replicas, [.. published[ReplicaState.CaughtUp].Select(n => n.Name)]);
+            return CheckSuccessor(primary, profile, replicas, caughtUp);
+        if (published[ReplicaState.CaughtUp].Select(replica => replica.Name).ToList() is { Count: > 0 } inSync)
+            return CheckSuccessor(primary, profile, replicas, inSync);
         // Another node asks its database itself, and publishes if it waits.
-        return CheckSuccessor(primary, rule, replicas, [.. possible.Select(replica => replica.Name)])
+        return CheckSuccessor(primary, profile, replicas, [.. possible.Select(replica => replica.Name)])
             ?? (node == view.LocalNode ? Catalogue.ReplicaUnknown.With(node, primary.Id, why) : null);
     }
 
-    private Fact<IReadOnlyList<string>> Ask(ReplicaRule rule, ResourceView primary, List<NodeView> replicas) =>
-        rule.Tool is { } tool && primary.Nodes.Contains(view.LocalNode)
+    private Fact<IReadOnlyList<string>> Ask(AgentProfile profile, ResourceView primary, List<NodeView> replicas) =>
+        profile.Tool is { } tool && primary.Nodes.Contains(view.LocalNode)
             ? Fact.Try(() => Replicas.Ask(tool, primary.Id, replicas))
             : Fact.Unknown<IReadOnlyList<string>>("it cannot be asked in its container or virtual machine");
 
     // Some agents let the cluster promote a replica that is behind, although another one is not.
     private Issue? CheckSuccessor(
-        ResourceView primary, ReplicaRule rule, List<Replica> replicas, IReadOnlyList<string> caughtUp)
+        ResourceView primary, AgentProfile profile, List<Replica> replicas, IReadOnlyList<string> caughtUp)
     {
         List<string> behind = [.. replicas.Select(replica => replica.Node.Name).Except(caughtUp)];
         if (behind.Count > 0 && caughtUp.Count > 0)
@@ -91,29 +84,26 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
         if (behind.Find(HasJustReturned) is { } returned)
             return Catalogue.ReplicaStarting.With(node, primary.Id, returned);
         var reason = $"its replica on {string.Join(", ", behind)} has not caught up";
-        return Catalogue.ReplicaBehind.With(node, primary.Id, reason, rule.Command);
+        return Catalogue.ReplicaBehind.With(node, primary.Id, reason, profile.Command);
     }
 
     private bool HasJustReturned(string replica) => ports.Trials.ReadHistories()
         .Where(history => history.Node == replica).SelectMany(history => history.Runs)
         .Any(run => (now - run.Ended).Duration() < s_timeToCopy);
 
-    // The instances ASCS and SCS hold the locks of an SAP system. A name is like RH1_ASCS00_host.
-    private IEnumerable<ResourceView> FindEnqueueServers() => FindSapInstances().Where(resource =>
-        resource.Active && resource.Nodes.Any(IsHere)
-        && ReadSapName(resource) is [_, ['A', 'S', 'C', 'S', ..] or ['S', 'C', 'S', ..], ..]);
+    private IEnumerable<SapInstance> FindEnqueueServers() => SapInstanceProfile.FindAll(view, Replicas)
+        .Where(server => server is { HoldsLocks: true, Resource.Active: true } && server.Resource.Nodes.Any(IsHere));
 
     // Null also if the system has no ERS.
-    private Issue? CheckErs(ResourceView server)
+    private Issue? CheckErs(SapInstance server)
     {
-        var system = ReadSapName(server)[0];
-        var all = FindSapInstances()
-            .Where(resource => ReadSapName(resource) is [var sid, ['E', 'R', 'S', ..], ..] && sid == system).ToList();
+        var all = SapInstanceProfile.FindAll(view, Replicas).Where(ers => ers.IsErs && ers.Sid == server.Sid)
+            .Select(ers => ers.Resource).ToList();
         if (all.Count == 0)
             return null;
         var whole = all[0].Group ?? all[0].Id;
         var command = all[0].Nodes.Any(IsHere) ? $"pcs resource move {whole.AsWord()}" : ShowResources;
-        return CheckErs(server, [.. all.SelectMany(ers => FindReplicas(ers.Id))], command);
+        return CheckErs(server.Resource, [.. all.SelectMany(ers => FindReplicas(ers.Id))], command);
     }
 
     private Issue? CheckErs(ResourceView server, List<Replica> replicas, string command)
@@ -123,12 +113,6 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
         var young = replicas.Find(ers => now - Replicas.ReadStart(ers.Instance.Id, ers.Node.Name) < s_timeToCopy);
         return young is null ? null : Catalogue.ReplicaStarting.With(node, server.Id, young.Node.Name);
     }
-
-    private IEnumerable<ResourceView> FindSapInstances() =>
-        view.Resources.Where(resource => !resource.IsClone && ReplicaTable.NameOf(resource) == SapInstance);
-
-    private string[] ReadSapName(ResourceView resource) =>
-        (Replicas.ReadParameter(resource.Id, "InstanceName") ?? "").Split('_');
 
     // The instances that stay when the node is drained.
     private List<Replica> FindReplicas(string resource) =>

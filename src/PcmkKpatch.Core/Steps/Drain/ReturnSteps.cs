@@ -107,8 +107,8 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
     // that the replica has caught up, although it may not even be connected.
     private Outcome? WaitForPrimary(Run run, ClusterView view)
     {
-        static bool IsPaf(ResourceView resource) => resource.Agent.EndsWith(":pgsqlms", StringComparison.Ordinal);
-        return Elapsed(run) < s_primaryMonitor && view.ActiveOn(run.Node, IsPaf).Count > 0
+        static bool KeepsOldScore(ResourceView resource) => AgentProfile.Of(resource).KeepsOldScore;
+        return Elapsed(run) < s_primaryMonitor && view.ActiveOn(run.Node, KeepsOldScore).Count > 0
             ? Wait(run, IdlePoll, $"waiting until the primary has checked the replica on {run.Node}")
             : null;
     }

@@ -32,12 +32,12 @@ public sealed class ReplicaChecksTests
     [Test]
     public void the_replicas_of_a_primary_that_is_chosen_late_are_not_behind()
     {
-        var pgsql = Database("-INFINITY", "-INFINITY")
+        var pgsql = Of("pgsql", Database("-INFINITY", "-INFINITY"))
             .With("r0", node => node.Publishing(("db-data-status", "STREAMING|ASYNC")));
-        var mariadb = Database("");
-        mariadb = mariadb with
+        var mariadb = Of("mariadb", Database(""));
+        static ClusterView Of(string agent, ClusterView view) => view with
         {
-            Resources = [.. mariadb.Resources.Select(resource => resource with { Agent = "ocf:heartbeat:mariadb" })],
+            Resources = [.. view.Resources.Select(resource => resource with { Agent = $"ocf:heartbeat:{agent}" })],
         };
 
         Assert.That(Explain(pgsql), Is.EqualTo(s_stranded));

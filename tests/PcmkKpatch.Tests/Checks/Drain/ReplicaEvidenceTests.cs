@@ -165,6 +165,43 @@ public sealed class ReplicaEvidenceTests
     public void so_does_a_promotable_clone_of_sap(int seconds, string ids) => Assert.That(
         Check(Database("heartbeat:SAPInstance", ""), new() { SecondsSinceStart = seconds }), Is.EqualTo(ids));
 
+    [TestCase("RH1_ERS10_ers", "monitor", "RH1_ASCS00_ascs", "a", 30, true)]
+    [TestCase("RH1_ERS10_ers", "monitor", "RH1_ASCS00_ascs", "a", -30, true)]
+    [TestCase("RH1_ERS10_ers", "monitor", "RH1_ASCS00_ascs", "a", 600, false)]
+    [TestCase("RH1_ERS10_ers", "monitor", "RH1_ASCS00_ascs", "b", 30, false)]
+    [TestCase("RH1_ERS10_ers", "start", "RH1_ASCS00_ascs", "a", 30, false)]
+    [TestCase("RH2_ERS10_ers", "monitor", "RH1_ASCS00_ascs", "a", 30, false)]
+    [TestCase("RH1_D01_app", "monitor", "RH1_ASCS00_ascs", "a", 30, false)]
+    public void only_ers_fails_by_design_and_only_when_its_ascs_arrives(
+        string failed, string operation, string server, string on, int seconds, bool isExpected)
+    {
+        ResourceView[] instances = [Views.Resource(failed, "a"), Views.Resource(server, on)];
+        instances = [.. instances.Select(instance => instance with { Agent = "ocf:heartbeat:SAPInstance" })];
+        var view = Views.Cluster with { Resources = instances };
+        var sources = new Sources { SecondsSinceStart = seconds };
+
+        var isCaused = AgentProfile.Of(instances[0]).IsCausedByMove(instances[0], "a", operation, s_now, view, sources);
+
+        Assert.That(isCaused, Is.EqualTo(isExpected));
+    }
+
+    [TestCase("heartbeat:pgsql", null, false, false)]
+    [TestCase("heartbeat:pgsql", Hook, true, true)]
+    [TestCase("heartbeat:galera", null, false, false)]
+    [TestCase("heartbeat:SAPHana", null, false, false)]
+    [TestCase("mssql:agv2", null, false, true)]
+    [TestCase("mssql:agv2", null, true, false)]
+    [TestCase("heartbeat:mysql", null, true, true)]
+    [TestCase("acme:ledger", null, true, true)]
+    public void some_old_primaries_cannot_return_unaided(string agent, string? hook, bool isUpdate, bool returns)
+    {
+        var (primary, policy) = (Database(agent, "").Resources[0], Parameters.Defaults with { Hook = hook });
+
+        var why = AgentProfile.Of(primary).FindWhyNoReturn(primary, isUpdate, policy, new Sources());
+
+        Assert.That(why is null, Is.EqualTo(returns));
+    }
+
     [TestCase("heartbeat:pgsql", null, 1)]
     [TestCase("heartbeat:pgsql", "/bin/true", 1)]
     [TestCase("heartbeat:pgsql", Hook, 0)]
