@@ -130,6 +130,7 @@ internal sealed class World
         if (time <= Now)
             return;
         Laws.TimePasses(until: time);
+        Cluster.Resources.TakeWrites(time - Now);
         Now = time;
     }
 

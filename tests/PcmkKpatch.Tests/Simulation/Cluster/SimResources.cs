@@ -160,6 +160,8 @@ internal sealed partial class SimResources(World world)
 
     private void Run(SimNode node, SimResource resource, string role)
     {
+        if (resource.Kind == ResourceKind.Promotable)
+            NoteData(node, role);
         if (role == "Promoted" || !node.Running.ContainsKey(resource.Id))
             node.Starts[resource.Id] = node.Starts.GetValueOrDefault(resource.Id) + 1;
         node.Running[resource.Id] = role;

@@ -12,6 +12,9 @@ internal sealed partial class SimNode
     /// <summary>Those of them that have died. The cluster has not noticed that yet.</summary>
     public HashSet<string> Dead { get; } = [];
 
+    /// <summary>Of those, the ones whose monitor does not return.</summary>
+    public HashSet<string> Hanging { get; } = [];
+
     /// <summary>How often the cluster has noticed that.</summary>
     public Dictionary<string, int> Restarts { get; } = [];
 
@@ -26,6 +29,12 @@ internal sealed partial class SimNode
 
     /// <summary>When the database was last promoted here.</summary>
     public TimeSpan PromotedAt { get; set; }
+
+    /// <summary>When the database was last started here.</summary>
+    public TimeSpan ReplicaSince { get; set; }
+
+    /// <summary>The writes that its copy of the database has.</summary>
+    public TimeSpan Writes { get; set; }
 
     /// <summary>Since when its replica lacks data of the primary. Null if it has all.</summary>
     public TimeSpan? LagsSince { get; set; }

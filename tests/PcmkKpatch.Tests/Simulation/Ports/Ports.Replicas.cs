@@ -14,7 +14,7 @@ internal sealed partial class SimPorts : IReplicas
         Call<IReadOnlyList<string>>("Replicas.Ask", () =>
         [
             .. replicas.Select(replica => world[replica.Name])
-                .Where(other => other.Running.ContainsKey(resource) && other.LagsSince is null)
+                .Where(world.Cluster.Resources.Follows)
                 .Select(other => other.Name),
         ]);
 
