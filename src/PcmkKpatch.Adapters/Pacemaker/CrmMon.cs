@@ -290,6 +290,7 @@ internal sealed record CrmMon
         Orphaned = element.RequiredBool(Name, element.GetAttribute("orphaned") is null ? "removed" : "orphaned"),
         Disabled = string.Equals(
             element.GetAttribute("target_role"), "Stopped", StringComparison.OrdinalIgnoreCase),
+        IsKeptUnpromoted = element.GetAttribute("target_role")?.ToUpperInvariant() is "UNPROMOTED" or "SLAVE",
         Agent = element.GetAttribute("resource_agent") ?? "",
         Nodes = [],
     };

@@ -68,6 +68,28 @@ internal static class OperationHistory
         ];
     }
 
+    /// <summary>
+    /// From the attributes last-failure-RESOURCE#OPERATION_INTERVAL: update_failcount() in
+    /// daemons/controld/controld_te_events.c.
+    /// </summary>
+    public static IReadOnlyList<LastFailure> ReadLastFailures(TextReader cib)
+    {
+        const string Prefix = "last-failure-";
+        var (failures, node) = (new List<LastFailure>(), "");
+        XmlText.ForEachElement(CibAdmin.Name, cib, (element, _) =>
+        {
+            if (element.Name == "node_state")
+                node = element.GetAttribute("uname") ?? "";
+            if (element.GetAttribute("name") is not { } name || !name.StartsWith(Prefix, StringComparison.Ordinal)
+                || name[Prefix.Length..].Split('#') is not [var instance, var key]
+                || !uint.TryParse(element.GetAttribute("value"), CultureInfo.InvariantCulture, out var seconds))
+                return;
+            var operation = string.Join('_', key.Split('_').SkipLast(1));
+            failures.Add(new(instance.Split(':')[0], node, operation, DateTimeOffset.FromUnixTimeSeconds(seconds)));
+        });
+        return failures;
+    }
+
     private static List<Operation> ReadAll(TextReader cib)
     {
         var operations = new List<Operation>();

@@ -201,6 +201,7 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
     private readonly Lazy<IReadOnlyList<string>> _registered = new(StonithAdmin.Registered);
     private readonly Lazy<VotesView> _votes = new(Pacemaker.Votes.Read);
     private readonly Lazy<IReadOnlyList<FailCount>> _failCounts;
+    private readonly Lazy<IReadOnlyList<LastFailure>> _lastFailures;
     private readonly Dictionary<string, Task<IReadOnlyList<string>>> _able = new(StringComparer.Ordinal);
     private readonly Lazy<Simulation> _simulation;
 
@@ -211,6 +212,7 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
         _cib = new(() => Cib.Parse(_document.Value.WithoutHistories()));
         // Usually nothing has failed. In a large cluster, crm_mon needs seconds to say that.
         _failCounts = new(() => _document.Value.MayHaveFailCounts ? Pacemaker.FailCounts.Ask() : []);
+        _lastFailures = new(() => OperationHistory.ReadLastFailures(_document.Value.WithoutHistories()));
         _simulation = new(() => new Simulation(() => _document.Value));
     }
 
@@ -297,6 +299,12 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
     public IReadOnlyList<CloneOrder> CloneOrders() => _cib.Value.GetCloneOrders();
 
     public IReadOnlyList<FailCount> FailCounts() => _failCounts.Value;
+
+    public IReadOnlyList<LastFailure> LastFailures() => _lastFailures.Value;
+
+    public MonitorSettings Monitor(string resource) => new(
+        _cib.Value.GetTimeout(resource, "monitor"),
+        HasRules: _cib.Value.FindPrimitive(resource)?.InheritedParameters.NotFollowed is not null);
 
     public IReadOnlyList<StorageResource> StorageResources() =>
         MountPoints.Resolve(_cib.Value.GetStorageResources(), new Lockspaces().ReadMounts());

@@ -35,7 +35,7 @@ public sealed partial record Preflight
     {
         var isLimited = Policy.Window.Length > 0 || Policy.Blackout.Length > 0;
         if (!isLimited || HasHadTrial || !Policy.HasTrials(withReboot: Work.LeavesCluster)
-            || TrialSubject.Of(Work) is not { } wanted || Ports.Host.IsDebugStart)
+            || TrialSubject.Of(Work) is not { } wanted)
             return TimeSpan.Zero;
         var planner = new TrialPlanner(Cluster, Ports.Trials.ReadHistories());
         return planner.FindSubjects(Node, wanted, isKernelNew: Work.LeavesCluster, Work.IsUndo).Count * Policy.Soak;
@@ -116,6 +116,11 @@ public sealed partial record Preflight
     private IEnumerable<Issue> CheckRefuge() => Patch is not null && Drain == DrainMode.None && !Ports.Host.IsDebugStart
         ? FleetChecks.CheckRefuge(Patch, Cluster, Policy.NodeOrder())
         : [];
+
+    // An undo is often the answer to such a failure, and a rehearsal judges no service.
+    private IReadOnlyList<Issue> CheckServices() => IsRehearsal || Work.IsUndo ? [] : OrUnknown(
+        () => new ServiceFailures(Cluster, Ports.Forecast).Check(Policy, Now.Wall),
+        reason => Catalogue.ClusterUnknown.With(reason));
 
     private IEnumerable<Issue> CheckNeed(BootKernel _) => RebootChecks.CheckNeed(Policy, Cluster, Now.Wall);
 

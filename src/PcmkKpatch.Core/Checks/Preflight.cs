@@ -53,6 +53,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Cluster, Stage.Acquire, on => FleetChecks.CheckOthersAreInService(on.Cluster)),
         new(Scope.Run, Stage.Acquire, on => on.CheckOthersHaveSeenUpdate()),
         new(Scope.Run, Stage.Acquire, on => on.CheckRefuge()),
+        new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckServices()),
 
         // Is everything set up? These are the errors of "check". It also shows their warnings.
         new(Scope.Cluster, Stage.Acquire, on => on.CheckClusterSetup().Where(IsError)),

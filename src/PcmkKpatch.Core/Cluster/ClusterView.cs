@@ -182,6 +182,9 @@ public sealed record ResourceView
     /// <summary>The administrator stopped it (target-role=Stopped).</summary>
     public required bool Disabled { get; init; }
 
+    /// <summary>The administrator wants no primary (target-role=Unpromoted).</summary>
+    public bool IsKeptUnpromoted { get; init; }
+
     /// <summary>
     /// The agent, such as stonith:fence_ipmilan or ocf:heartbeat:IPaddr2 (Pacemaker 2.0 writes ocf::). Empty if crm_mon
     /// does not say.

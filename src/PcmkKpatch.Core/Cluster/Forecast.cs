@@ -223,3 +223,11 @@ public sealed record FailCount(string Resource, string Node, int Count, int Thre
     [JsonIgnore]
     public bool IsThresholdReached => Threshold > 0 && Count >= Threshold;
 }
+
+/// <summary>When an operation of a resource has last failed on a node, by the clock of the DC.</summary>
+public sealed record LastFailure(string Resource, string Node, string Operation, DateTimeOffset At);
+
+/// <summary>How the monitor of a resource is configured.</summary>
+/// <param name="Timeout">The longest timeout, if it has several monitors.</param>
+/// <param name="HasRules">A rule may set its parameters. A monitor by hand ignores a rule for one node.</param>
+public sealed record MonitorSettings(TimeSpan Timeout, bool HasRules);

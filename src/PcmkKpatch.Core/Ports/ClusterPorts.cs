@@ -110,6 +110,10 @@ public interface IImpactForecast
 
     IReadOnlyList<FailCount> FailCounts();
 
+    IReadOnlyList<LastFailure> LastFailures();
+
+    MonitorSettings Monitor(string resource);
+
     /// <summary>The resources that lock storage together with other nodes.</summary>
     IReadOnlyList<StorageResource> StorageResources();
 

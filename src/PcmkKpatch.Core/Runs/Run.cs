@@ -13,7 +13,7 @@ public sealed record Run
     /// The format of this record. A version that does not know a format refuses to read it. A new one needs a migration
     /// in <see cref="Stored.RunFormats"/>.
     /// </summary>
-    public const int KnownFormat = 7;
+    public const int KnownFormat = 8;
 
     /// <summary>After that many drains without a load the rollout halts.</summary>
     public const int MostFailedDrains = 3;
@@ -111,9 +111,6 @@ public sealed record Run
     /// <summary>When the run ended, the next node was expected to ask this one for a trial.</summary>
     public bool ExpectsTrial { get; init; }
 
-    /// <summary>You have asked for this run with debug-start.</summary>
-    public bool IsByHand { get; init; }
-
     public Verdict Verdict { get; init; }
 
     /// <summary>The reason for the verdict, one sentence.</summary>
@@ -160,6 +157,9 @@ public sealed record Run
     /// <summary>The run may have requested its standby, and has not seen it yet. It may still take effect.</summary>
     public bool IsStandbyPending { get; init; }
 
+    /// <summary>The run itself has ended its standby, not you.</summary>
+    public bool HasEndedStandby { get; init; }
+
     /// <summary>
     /// Since when drain_timeout counts, since boot: the start of the drain, the last live migration or the planned
     /// reboot. A trial moves it forward. Null before the drain.
@@ -204,6 +204,9 @@ public sealed record Run
 
     /// <summary>The failures that the cluster had counted before; null if the run has not looked yet.</summary>
     public IReadOnlyList<FailCount>? FailureBaseline { get; init; }
+
+    /// <summary>The services that had failed shortly before. Their failures are not due to the change.</summary>
+    public IReadOnlyList<string> FailingBefore { get; init; } = [];
 
     /// <summary>What used lockspaces here before the drain, as <see cref="LockspaceUse.Key"/>.</summary>
     public IReadOnlyList<string> StorageBaseline { get; init; } = [];
@@ -291,9 +294,14 @@ public sealed record Run
     public Run With(Change change) => With(Work.With(change));
 
     /// <summary>After a cleanup, the same count means a new failure.</summary>
-    public Run WithoutCleanedFailures(ClusterView view) => FailureBaseline?.Except(view.Failures).Any() == false
-        ? this
-        : this with { FailureBaseline = [.. view.Failures.Intersect(FailureBaseline ?? view.Failures)] };
+    public Run WithoutCleanedFailures(ClusterView view)
+    {
+        bool IsKept(FailCount before) => view.Failures.Any(
+            now => now.Resource == before.Resource && now.Node == before.Node && now.Count >= before.Count);
+        return FailureBaseline?.All(IsKept) == true
+            ? this
+            : this with { FailureBaseline = [.. (FailureBaseline ?? view.Failures).Where(IsKept)] };
+    }
 
     public Run WithEvidence(IEnumerable<string> evidence) =>
         this with { Evidence = [.. Evidence.Concat(evidence).Distinct().Take(MostEvidence)] };

@@ -75,6 +75,9 @@ public sealed record Trial(
     /// <summary>The starts of the services when they began to be carried. A later one was a restart.</summary>
     public IReadOnlyList<string> Starts { get; init; } = [];
 
+    /// <summary>How long the cluster may need after the soak to find that one of them is dead or hangs.</summary>
+    public TimeSpan MonitorTime { get; init; }
+
     [JsonIgnore]
     public IReadOnlyList<string> Nodes => [.. Carriers.Select(carrier => carrier.Node)];
 

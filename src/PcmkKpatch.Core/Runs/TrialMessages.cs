@@ -12,9 +12,12 @@ namespace PcmkKpatch.Core.Runs;
 public sealed record TrialQuestion(
     string Run, string Id, IReadOnlyList<string> Nodes, TrialSubject Subject, bool IsLast)
 {
+    /// <inheritdoc cref="Runs.Run.FailingBefore"/>
+    public IReadOnlyList<string> FailingBefore { get; init; } = [];
+
     public string Text => $"question run={CibText.Escape(Run)} id={CibText.Escape(Id)} node={CibText.List(Nodes)} "
         + $"kernel={CibText.Escape(Subject.Kernel)} patch={CibText.Escape(Subject.Patch ?? "")} "
-        + $"last={(IsLast ? "yes" : "no")}";
+        + $"last={(IsLast ? "yes" : "no")} failing={CibText.List(FailingBefore)}";
 
     /// <summary>The question that the holder of the token asks this node; null if there is none.</summary>
     /// <param name="node">This node.</param>
@@ -27,6 +30,9 @@ public sealed record TrialQuestion(
         return text[0] == "question" && words.Text("run") == token.Run && words.List("node").Contains(node)
             && words.Text("id") is { } id && words.Text("kernel") is { } kernel
             ? new(token.Run, id, words.List("node"), new(kernel, words.Text("patch")), words.Text("last") == "yes")
+            {
+                FailingBefore = words.List("failing"),
+            }
             : null;
     }
 }

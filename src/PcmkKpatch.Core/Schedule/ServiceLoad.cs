@@ -14,10 +14,12 @@ public sealed class ServiceLoad(ClusterView view, IReadOnlyCollection<string> no
     /// <summary>The active instances, each with its service.</summary>
     public IEnumerable<(string Service, ResourceView Resource)> Instances =>
         from resource in view.Resources
-        where resource is { Active: true, Failed: false } && resource.Nodes.Any(node => nodes.Contains(HostOf(node)))
+        where resource is { Active: true, Failed: false } && Includes(resource)
         let service = NameOf(resource)
         where service is not null
         select (service, resource);
+
+    public bool Includes(ResourceView instance) => instance.Nodes.Any(node => nodes.Contains(HostOf(node)));
 
     /// <summary>The services. A primary is one more, because it does other work than a replica.</summary>
     public IReadOnlyList<string> List() =>

@@ -33,7 +33,7 @@ internal abstract class PhaseSteps(RunContext context)
     protected StopReasons Stops => new(
         Ports.Host, Ports.Tokens, Ports.Holds, Ports.Rehearsals, Ports.Updates, Ports.Cluster, Ports.Forecast, Clock);
 
-    protected HealthWatch Watch => new(Ports.Health, Ports.Kernel, Ports.Holds, Stops, Clock);
+    protected HealthWatch Watch => new(Ports.Health, Ports.Kernel, Ports.Holds, Ports.Forecast, Stops, Clock);
 
     protected Probation Probation => Probation.Of(Ports, Clock);
 

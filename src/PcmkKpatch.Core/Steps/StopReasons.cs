@@ -74,11 +74,20 @@ internal sealed class StopReasons(
             return failure;
         if (FindLostNode(run, view) is { } lost)
             return new Ending(Verdict.Refused, $"{lost} was lost while {run.Node} was in standby");
+        if (run.Phase == Phase.Drain && FindOpenElection(run, view) is not null)
+            return null;
         var down = FindNeeded(run, view) ?? FindFailingPromotions(run, view);
         return down.Count == 0
             ? null
             : new Ending(Verdict.DrainFailed, $"{string.Join(", ", down)} did not start on another node");
     }
+
+    /// <summary>A database whose primary was here, and whose agent is still to choose the next one. Or null.</summary>
+    public static string? FindOpenElection(Run run, ClusterView view) => view.Resources.FirstOrDefault(replica =>
+        replica is { Active: true, Failed: false, IsKeptUnpromoted: false } && !replica.Nodes.Contains(run.Node)
+        && run.ResourceBaseline.GetValueOrDefault(replica.Id)?.PromotedNodes.Contains(run.Node) == true
+        && !view.Resources.Any(other => other.Id == replica.Id && other.Promoted)
+        && AgentProfile.Of(replica).ElectsLate(replica, view))?.Id;
 
     /// <summary>A node that you add during the drain does not count, although it looks lost while it joins.</summary>
     public static string? FindLostNode(Run run, ClusterView view) => view.Nodes
@@ -116,13 +125,13 @@ internal sealed class StopReasons(
         && (node.Unclean || node.LastFenced >= run.TokenTaken || (!node.Online && !view.FencingEnabled)));
 
     // Services move to the changed nodes from the start of the drain, so a crash or a failure counts from then.
-    private static Ending? FindFailedTrial(Run run, ClusterView view)
+    public Ending? FindFailedTrial(Run run, ClusterView view)
     {
         if (run.Trial is not { Step: not (TrialStep.Asked or TrialStep.Passed) } trial)
             return null;
         if (FindCrashed(run, trial, view) is { } crashed)
             return Ending.OfTrial(trial, crashed.Node, "crashed");
-        return new ServiceLoad(view, trial.Nodes).FindFailure(run.FailureBaseline) is var (node, services)
+        return new ServiceFailures(view, forecast).FindNew(run, trial.Nodes) is var (node, services)
             ? Ending.OfTrial(trial, node, $"had a failure of {services}")
             : null;
     }

@@ -8,7 +8,7 @@ namespace PcmkKpatch.Core.Stored;
 /// </summary>
 public static class RunFormats
 {
-    private static readonly Action<JsonObject>[] s_migrations = [From1, From2, From3, From4, From5, From6];
+    private static readonly Action<JsonObject>[] s_migrations = [From1, From2, From3, From4, From5, From6, From7];
 
     /// <summary>Gives a record of that format today's members.</summary>
     public static void Migrate(JsonObject run, int format)
@@ -85,6 +85,13 @@ public static class RunFormats
                 _ => "",
             });
         }
+    }
+
+    private static void From7(JsonObject run)
+    {
+        _ = run.Remove("is_by_hand");
+        Add(run, """ "has_ended_standby": false, "failing_before": [] """);
+        Add(run["trial"], """ "monitor_time": "00:00:00" """);
     }
 
     private static IEnumerable<JsonNode> ListChanges(JsonObject reboot)

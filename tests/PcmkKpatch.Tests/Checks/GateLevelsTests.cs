@@ -22,6 +22,8 @@ public sealed class GateLevelsTests
         ["reboot.no-rollback"] = GateLevel.Warn,
         ["reboot.qdevice-disabled"] = GateLevel.Refuse,
         ["reboot.shutdown-lock"] = GateLevel.Refuse,
+        ["replica.stale"] = GateLevel.Refuse,
+        ["service.failing"] = GateLevel.Refuse,
         ["survivable.quorum"] = GateLevel.Refuse,
         ["survivable.stranded"] = GateLevel.Refuse,
         ["fencing.last-failed"] = GateLevel.Refuse,

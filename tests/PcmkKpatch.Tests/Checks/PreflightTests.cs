@@ -387,6 +387,10 @@ public sealed class PreflightTests
 
         public IReadOnlyList<FailCount> FailCounts() => Answer(nameof(FailCounts), Failed);
 
+        public IReadOnlyList<LastFailure> LastFailures() => [];
+
+        public MonitorSettings Monitor(string resource) => throw new NotSupportedException();
+
         public LossTimes LossTimes(string node) => throw new AssertionException(nameof(LossTimes));
 
         private T Answer<T>(string call, T answer, string? node = null)

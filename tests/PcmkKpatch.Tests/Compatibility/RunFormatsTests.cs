@@ -27,9 +27,13 @@ public sealed class RunFormatsTests
         $$$"""{{{{Reboot}}},"update":{"id":"u","is_by_hook":true,"skips_reboot":true}}""",
         $$"""[{"change":"run-hook","id":"u","running":"1","expected":"2",{{Nobody}}}]""")]
     [TestCase($$"""{{{Reboot}},"update":7}""", $"[7,{BootKernel}]")]
-    public void a_stored_reboot_becomes_a_list_of_changes(string stored, string changes) => Assert.That(
-        Migrate($$"""{"new_kernel":{{stored}}}""", 4).ToJsonString(),
-        Is.EqualTo($$"""{"changes":{{changes}},"format":{{Run.KnownFormat}}}"""));
+    public void a_stored_reboot_becomes_a_list_of_changes(string stored, string changes)
+    {
+        var run = Migrate($$"""{"new_kernel":{{stored}}}""", 4);
+
+        Assert.That((run["changes"]!.ToJsonString(), run.ContainsKey("new_kernel")), Is.EqualTo((changes, false)));
+        Assert.That((int?)run["format"], Is.EqualTo(Run.KnownFormat));
+    }
 
     [TestCase("{}")]
     [TestCase("""{"new_kernel":7}""")]
@@ -39,7 +43,7 @@ public sealed class RunFormatsTests
     [Test]
     public void the_node_of_a_trial_becomes_its_only_carrier() => Assert.That(
         Migrate("""{"trial":{"node":"n2","boot":"b","fail_count":1}}""", 3)["trial"]!.ToJsonString(),
-        Is.EqualTo("""{"carriers":[{"node":"n2","can_answer":true,"boot":"b"}],"starts":[]}"""));
+        Does.StartWith("""{"carriers":[{"node":"n2","can_answer":true,"boot":"b"}],"starts":[],"""));
 
     [Test]
     public void a_run_of_the_first_release_gets_nothing_that_you_have_not_allowed()

@@ -9,6 +9,9 @@ public enum Harm
     /// <summary>The service dies. Its next monitor notices that, and it is restarted on the same node.</summary>
     Die,
 
+    /// <summary>The service hangs, and so does its monitor, until that times out.</summary>
+    Hang,
+
     /// <summary>The service does not start at all.</summary>
     NoStart,
 }
@@ -69,6 +72,6 @@ internal sealed class BadChange(World world, Func<SimNode, bool> isOn, string se
         else if (harm == Harm.Warn)
             node.Kernel.Warn();
         else
-            world.Cluster.Resources.Kill(node, service);
+            world.Cluster.Resources.Kill(node, service, hangs: harm == Harm.Hang);
     }
 }

@@ -55,12 +55,13 @@ internal sealed class Cib
 
     public CibResource? FindPrimitive(string id) => Primitives.FirstOrDefault(primitive => primitive.Id == id);
 
-    /// <summary>The timeout of an operation. If rules choose among several defaults, the longest one counts.</summary>
+    /// <summary>The timeout of an operation. If there are several, or rules choose one, the longest counts.</summary>
     public TimeSpan GetTimeout(string resource, string operation)
     {
-        var own = FindPrimitive(resource)?.Operations.FirstOrDefault(one => one.Name == operation)?.Timeout;
-        var texts = own is { Length: > 0 } ? [own] : _operationDefaults.All("timeout");
-        return texts.Max(Durations.ReadAsPacemaker) ?? TimeSpan.FromSeconds(20);
+        TimeSpan Read(string? own) => (own is { Length: > 0 } ? [own] : _operationDefaults.All("timeout"))
+            .Max(Durations.ReadAsPacemaker) ?? TimeSpan.FromSeconds(20);
+        var operations = FindPrimitive(resource)?.Operations.Where(one => one.Name == operation) ?? [];
+        return operations.Select(one => one.Timeout).DefaultIfEmpty().Max(Read);
     }
 
     /// <summary>How this agent, the shared storage and the cluster are configured.</summary>

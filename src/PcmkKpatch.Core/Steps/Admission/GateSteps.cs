@@ -20,8 +20,8 @@ internal sealed class GateSteps(RunContext context) : PhaseSteps(context)
             return Fail(run, stop);
         if (Ports.Host.ReadPolicy() is not { } policy)
             return Fail(run, Ending.AgentStopped);
-        run = run with { Policy = policy, IsByHand = Ports.Host.IsDebugStart };
-        return run.Trial is { Step: TrialStep.Asked } trial && !run.IsByHand
+        run = run with { Policy = policy };
+        return run.Trial is { Step: TrialStep.Asked } trial
             ? TrialSteps.WaitAtGate(run, trial)
             : AskChanges(run.Work, steps => steps.CheckAtGate(run)) ?? AskGate(run, token!);
     }
@@ -62,6 +62,7 @@ internal sealed class GateSteps(RunContext context) : PhaseSteps(context)
         // This may ask dnf about the next kernel.
         run = run.Rehearsal is null ? run : NoteWhatARunWouldMeet(run, warnings, preflight);
         var view = Ports.Cluster.Read();
+        run = NoteFailingServices(run, preflight.Cluster);
         var again = AskAgainIfChanged(run, preflight.Cluster, view)
             ?? TrialSteps.WaitBeforeDrain(run, view) ?? HookSteps.BeginHook(run);
         if (again is not null)
@@ -70,6 +71,15 @@ internal sealed class GateSteps(RunContext context) : PhaseSteps(context)
             return Fail(run, Verdict.Refused, "the patch was removed or replaced after the run had taken the token");
         var text = string.Join("; ", warnings.Select(warning => $"warning: {warning}"));
         return DrainSteps.BeginDrain(run, view) with { Message = text };
+    }
+
+    // The checks have let these pass, because gates accepts them, or because the run is an undo.
+    private Run NoteFailingServices(Run run, ClusterView view)
+    {
+        var failing = new ServiceFailures(view, Ports.Forecast).FindFailing(run.Policy, Now.Wall);
+        return failing.Except(run.FailingBefore).ToList() is [_, ..] more
+            ? run with { FailingBefore = [.. run.FailingBefore, .. more] }
+            : run;
     }
 
     // A node that has just returned may lack an attribute that a constraint needs, so some resources cannot run there.

@@ -6,6 +6,9 @@ namespace PcmkKpatch.Core.Steps;
 /// <summary>The phases that take the node out of service: standby and drain.</summary>
 internal sealed class DrainSteps(RunContext context) : PhaseSteps(context)
 {
+    // The agent mariadb waits a minute for a node that is missing, and then for its next monitor.
+    private static readonly TimeSpan s_longestElection = TimeSpan.FromMinutes(2);
+
     private DrainWatch DrainWatch => new(Context);
 
     private TrialSteps TrialSteps => new(Context);
@@ -105,7 +108,7 @@ internal sealed class DrainSteps(RunContext context) : PhaseSteps(context)
         if (view.ActiveOn(run.Node, resource => resource.Role == "Migrating").Count > 0)
             run = run with { DrainSince = Now.Uptime };
         if (DrainWatch.CheckDrained(run, view) is not [var issue, ..] issues)
-            return ContinueDrained(run, view);
+            return WaitForElection(run, view) ?? ContinueDrained(run, view);
         // After the gate, a lockspace came into use that the cluster does not manage. Return to service at once: then
         // resources that are not stopping yet keep running.
         if (issues.Find(other => other.Id == Catalogue.DlmUnmanaged.Id) is { } unmanaged)
@@ -121,6 +124,16 @@ internal sealed class DrainSteps(RunContext context) : PhaseSteps(context)
         return IsOverdue(run)
             ? Fail(run, Verdict.DrainFailed, $"not drained after {Seconds(run.DrainLimit)}: {issue.Why}")
             : Wait(run, PollWhileMoving(Elapsed(run)), issue.Why);
+    }
+
+    private Outcome? WaitForElection(Run run, ClusterView view)
+    {
+        if (StopReasons.FindOpenElection(run, view) is not { } database)
+            return null;
+        run = run.Waiting(Now);
+        return run.TimeWaited(Now) > s_longestElection || IsOverdue(run)
+            ? Fail(run, Verdict.DrainFailed, $"no other node has become the primary of {database}")
+            : Wait(run, Poll, $"waiting until the agent of {database} has chosen the next primary");
     }
 
     // The node is drained, or does not have to be.

@@ -23,10 +23,19 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
                 return wait;
             // Read it again, because you may have put the node in standby during your health_check.
             if (Ports.Cluster.ReadStandby().IsOurs)
+            {
                 Ports.Cluster.ClearStandby();
+                run = run with { HasEndedStandby = true };
+            }
+
             // Usually, the CIB has changed when crm_attribute returns.
             if (Ports.Cluster.ReadStandby().IsOurs)
                 return Wait(run, ReadBack, $"ending the standby of {run.Node}");
+        }
+        else if (Elapsed(run) > WriteLag)
+        {
+            // You may have ended it, and so accepted a loss.
+            run = run with { HasEndedStandby = false };
         }
 
         // crm_attribute may have been killed while its write was on the way to the DC. If that write arrived after
@@ -42,19 +51,33 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
     {
         // After anything but a crash, the node returns even if the DC is busy.
         var view = Ports.Cluster.Read(asksDc: run.Verdict == Verdict.NodeDown);
-        if (!DrainWatch.IsStatePublished(run, view))
-            return Wait(run, ReadBack, "publishing that this node is about to return");
         var isLate = Elapsed(run) > run.Policy.ConfirmTimeout;
         if (view.Local is not { Online: true, Pending: false })
             return isLate ? null : Wait(run, Poll, $"waiting until {run.Node} has joined the cluster");
-        if (run.Verdict != Verdict.NodeDown || Ports.Host.IsAbortRequested()
-            || Watch.RunProgram(run) is not { } problem)
+        if (WaitForPrimaryElsewhere(run, view) is { } stale)
+            return stale;
+        if (!DrainWatch.IsStatePublished(run, view))
+            return Wait(run, ReadBack, "publishing that this node is about to return");
+        if (run.Verdict != Verdict.NodeDown || Ports.Host.IsAbortRequested())
             return null;
-        if (IsNeededAfterCrash(run, view))
-            return null;
+        // Your health_check may take long, so the primary is looked for again.
+        if (Watch.RunProgram(run) is not { } problem || IsNeededAfterCrash(run, view))
+            return WaitForPrimaryElsewhere(run, Ports.Cluster.Read(asksDc: false));
         return isLate
             ? GoTo(run with { Reason = $"{run.Reason}; it stays in standby, because {problem.Why}" }, Phase.Parked)
             : Wait(run, IdlePoll, $"{run.Node} is back, but stays in standby: {problem.Why}");
+    }
+
+    // Law 16 comes before law 10. You accept the loss by ending the standby.
+    private Outcome? WaitForPrimaryElsewhere(Run run, ClusterView view)
+    {
+        // After the wait, the phase begins again, with its limits.
+        if (StaleReplica.Find(run, view, Ports.Forecast) is not { } issue)
+            return run.WaitingSince is null ? null : GoTo(run, Phase.Unstandby);
+        run = run.Waiting(Now);
+        if (run.TimeWaited(Now) < Minute && StaleReplica.MayBePromotedElsewhere(view, run.Node))
+            return Wait(run, Poll, "waiting until another node has the primary");
+        return WaitForYou(run, IdlePoll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy));
     }
 
     // If this is still unknown a minute after the limit, the node is parked, because it is unhealthy.
@@ -80,6 +103,8 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
         // The standby can reappear after a partition heals, because the other side still had it.
         if (view.Local is { Online: true, Pending: false, Standby: true } && Ports.Cluster.ReadStandby().IsOurs)
             return GoTo(run, Phase.Unstandby);
+        if (TakeStandbyBack(run, view) is { } back)
+            return back;
         if (SteeringSteps.EndSteeringIfIdle(run, view) is { } steered)
             return steered;
         var missing = FindMissing(run, view);
@@ -100,6 +125,19 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
         return run.FenceWarning is { } warning
             ? WaitForYou(run, poll, $"{run.Node} returns to service, because of this: {warning}")
             : Wait(run, poll, $"waiting for the resources: {missing}");
+    }
+
+    // The cluster needs seconds to notice that a node has crashed, so the primary may have been lost before the standby
+    // ended. Nothing is promoted before that node is fenced.
+    private Outcome? TakeStandbyBack(Run run, ClusterView view)
+    {
+        if (!run.HasEndedStandby || run.DrainRecord?.ReturnTime is not null
+            || !view.Nodes.Any(node => node.Unclean && node.Name != run.Node) || !view.QuorumByMembership
+            || StaleReplica.Find(run, view, Ports.Forecast) is null
+            || !HasToken(run) || Ports.Cluster.ReadStandby().IsOn)
+            return null;
+        Ports.Cluster.SetStandby();
+        return GoTo(run with { IsStandbyPending = true }, Phase.Unstandby);
     }
 
     // When PAF stops a PostgreSQL replica, the replica keeps its promotion score. Only a monitor of the primary changes

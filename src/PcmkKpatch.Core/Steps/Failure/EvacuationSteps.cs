@@ -63,7 +63,7 @@ internal sealed class EvacuationSteps(RunContext context) : PhaseSteps(context)
             return null;
         var hasTried = run.WhyServicesStay.Length > 0;
         // A service may need this node.
-        if (hasTried && Ports.Cluster.ReadStandby().IsOurs)
+        if (hasTried && Ports.Cluster.ReadStandby().IsOurs && StaleReplica.Find(run, view, Ports.Forecast) is null)
             Ports.Cluster.ClearStandby();
         if (run.Evacuation == Evacuation.Failed)
             return WatchForChange(run, view);

@@ -26,6 +26,10 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
         var parked = KeepTokenParked(run, reason);
         if (EvacuationSteps.BeginEvacuation(run, view) is { } step)
             return step;
+        // An abort would not return the node.
+        if (view.Local is { Standby: true } && !StaleReplica.MayBePromotedElsewhere(view, run.Node)
+            && StaleReplica.Find(run, view, Ports.Forecast) is { } stale)
+            return WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {stale}", stale.Remedy));
         run = NoteServicesThatNeedThisNode(run, view);
         if (run.NeededFor.Length > 0)
         {

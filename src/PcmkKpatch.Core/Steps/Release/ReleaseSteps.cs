@@ -86,8 +86,10 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
     private Token? FindNextToken(Run run, Token? token)
     {
         // You started the run by hand, and no rollout is allowed. So there is none to halt, and nothing to resume. A
-        // rehearsal is different: the other nodes need no permission for it, so only a halt ends it.
-        if (run is { HasPrivateToken: true, Rehearsal: null } && token is not { State: TokenState.Free })
+        // rehearsal is different: the other nodes need no permission for it, so only a halt ends it. And only a halt
+        // tells another node that it has failed in its trial.
+        if (run is { HasPrivateToken: true, Rehearsal: null, Verdict: not Verdict.TrialFailed }
+            && token is not { State: TokenState.Free })
             return null;
         if (run.FailedDrains >= Run.MostFailedDrains)
         {
@@ -121,7 +123,7 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
             Ended = run.Ended ?? Now.Wall,
             TimesPostponed = Retries.CountTimesPostponed(run),
             NewestKernel = FindNewestKernel(run),
-            ExpectsTrial = run.IsSuccess() && !run.IsByHand && AwaitsTrial(run, onlyFirst: false),
+            ExpectsTrial = run.IsSuccess() && AwaitsTrial(run, onlyFirst: false),
         };
         return Stay(StepResult.Done($"{run.Verdict.Word()}: {run.Reason}", ended) with
         {

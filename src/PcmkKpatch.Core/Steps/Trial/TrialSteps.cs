@@ -34,7 +34,7 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
     // Returns the trial of the run itself, unless another one is needed now.
     private Trial? PlanTrial(Run run, ClusterView view, Func<bool> willMove)
     {
-        if (run.Rehearsal is not null || run.IsByHand || TrialSubject.Of(run.Work) is not { } wanted)
+        if (run.Rehearsal is not null || TrialSubject.Of(run.Work) is not { } wanted)
             return null;
         var planner = new TrialPlanner(view, Ports.Trials.ReadHistories());
         var passed = run.Trial is { Step: TrialStep.Passed } ? run.Trial : null;
@@ -111,13 +111,18 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
         var load = carried.List();
         // You may move or enable services. Each needs the whole time.
         if (trial.Step == TrialStep.Watched || load.Except(trial.Services).Any())
-            return AtStep(run, trial with { Services = load, Starts = ReadStarts(carried) }, TrialStep.Carrying);
-        if (load.Count < trial.Services.Count)
-            return AtOnce(run with { Trial = trial with { Services = load } });
+        {
+            // One that is being restarted is missing for a moment, so the list only grows.
+            var services = trial.Step == TrialStep.Watched ? load : [.. trial.Services.Union(load)];
+            return AtStep(run, trial with { Services = services, Starts = ReadStarts(carried) }, TrialStep.Carrying);
+        }
+
         if (trial.Step == TrialStep.Carrying)
             return Carry(run, trial, carried);
-        var open = silent[true].Concat(silent[false].Where(node => !HasSurvivedSilently(trial, node)));
-        return open.FirstOrDefault() is { } first ? WaitForAnswer(run, first) : EndTrial(run, view);
+        var open = silent[true].Concat(silent[false].Where(node => !HasSurvivedSilently(run, node)));
+        if (open.FirstOrDefault() is { } first)
+            return WaitForAnswer(run, first);
+        return RepeatAfterRestart(run, carried) ?? EndTrial(run with { Trial = trial with { Services = load } }, view);
     }
 
     // Each step that waits for answers has a new question. Returns the last answer of each node to this run.
@@ -126,7 +131,10 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
         var messages = Ports.Trials.ReadMessages();
         var asked = messages.GetValueOrDefault(run.Node, "");
         var isLast = trial.Step == TrialStep.Carried && run.Policy.Soak > TimeSpan.Zero;
-        var question = new TrialQuestion(run.Id, IdOf(trial), trial.Nodes, trial.Subject, isLast).Text;
+        var question = new TrialQuestion(run.Id, IdOf(trial), trial.Nodes, trial.Subject, isLast)
+        {
+            FailingBefore = run.FailingBefore,
+        }.Text;
         var isNew = trial.Step is TrialStep.Asked or TrialStep.Carried && asked != question;
         // An attribute daemon that is restarted may forget it.
         if (isNew || asked.Length == 0)
@@ -174,21 +182,27 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
             return Wait(run, left < IdlePoll ? left : IdlePoll, message);
         }
 
-        // You may have restarted a service between two polls, or moved it from one changed node to another. A cleanup
-        // hides that, and a failure too, so it counts as a restart.
-        var starts = ReadStarts(carried);
-        return starts.Except(trial.Starts).Any()
-            ? AtStep(run, trial with { Starts = starts }, TrialStep.Carrying)
-            : AtStep(run, trial, TrialStep.Carried);
+        var time = new ServiceCheck(Ports, Clock).FindMonitorTime(carried, run.Policy);
+        return RepeatAfterRestart(run, carried) ?? AtStep(run, trial with { MonitorTime = time }, TrialStep.Carried);
     }
+
+    // You may have restarted a service between two polls, or moved it from one changed node to another. A cleanup hides
+    // that, and a failure too, so it counts as a restart. But a service that was failing before is restarted again and
+    // again, together with all that depends on it.
+    private Outcome? RepeatAfterRestart(Run run, ServiceLoad carried) =>
+        run.FailingBefore.Count == 0 && ReadStarts(carried) is var starts && starts.Except(run.Trial!.Starts).Any()
+            ? AtStep(run, run.Trial with { Starts = starts }, TrialStep.Carrying)
+            : null;
 
     private IReadOnlyList<string> ReadStarts(ServiceLoad carried) =>
         Ports.Trials.ReadStarts([.. carried.Instances.Select(one => one.Resource)]);
 
-    // No worker answers there. But corosync does: if that node had crashed, it would not be a member any more by now.
-    private bool HasSurvivedSilently(Trial trial, string node) =>
+    // No worker answers there. But if that node had crashed, it would not be a member any more by now. And the cluster
+    // has monitored its services.
+    private bool HasSurvivedSilently(Run run, string node) =>
         Ports.Forecast.LossTimes(node).DetectionTime.IsKnown(out var time, out _)
-        && Now.Uptime - trial.Since > time + ShortWait;
+        && Now.Uptime - run.Trial!.Since is var waited && waited > time + ShortWait
+        && (waited > run.Trial.MonitorTime || run.Policy.Soak == TimeSpan.Zero);
 
     // The trial does not count for drain_timeout.
     private Outcome EndTrial(Run run, ClusterView view)
@@ -205,7 +219,7 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
     {
         TrialStep.Asked => run.Policy.ConfirmTimeout,
         TrialStep.Carrying => run.Policy.Soak + s_answerTimeout,
-        TrialStep.Carried => s_answerTimeout + ServiceCheck.Longest(run.Policy),
+        TrialStep.Carried => s_answerTimeout + ServiceCheck.Longest(run.Policy) + trial.MonitorTime,
         _ => s_answerTimeout,
     };
 

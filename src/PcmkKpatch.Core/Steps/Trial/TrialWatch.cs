@@ -105,9 +105,8 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
 
     private TrialNotes CheckServices(TrialNotes notes, TrialQuestion question, Policy policy)
     {
-        var (dead, wait) = new ServiceCheck(ports, clock).Run(policy);
-        var problem = notes.Problem ?? (dead is null ? null : $"{dead} has died");
-        return notes with { Checked = question.Id, NotBefore = Now.Uptime + wait, Problem = problem };
+        var (problem, wait) = new ServiceCheck(ports, clock).Run(policy, question.FailingBefore);
+        return notes with { Checked = question.Id, NotBefore = Now.Uptime + wait, Problem = notes.Problem ?? problem };
     }
 
     private (TrialNotes Notes, bool IsKnown) CheckHealth(TrialNotes notes, KernelView kernel, string? program)

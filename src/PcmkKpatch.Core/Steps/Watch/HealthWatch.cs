@@ -15,7 +15,7 @@ internal sealed record HealthResult(
 
 /// <summary>Is the node of a run healthy?</summary>
 internal sealed class HealthWatch(
-    IHealth health, IKernel kernel, IHoldStore holds, StopReasons stops, Func<Moment> clock)
+    IHealth health, IKernel kernel, IHoldStore holds, IImpactForecast forecast, StopReasons stops, Func<Moment> clock)
 {
     /// <summary>How long the health may be unknown. After that, the node counts as unhealthy.</summary>
     public static readonly TimeSpan LongestUnknown = TimeSpan.FromSeconds(60);
@@ -43,7 +43,7 @@ internal sealed class HealthWatch(
     {
         var result = CheckKernel(run);
         if (view is not null && run.Rehearsal is null
-            && new ServiceLoad(view, [run.Node]).FindFailure(run.FailureBaseline) is var (_, services))
+            && new ServiceFailures(view, forecast).FindNew(run, [run.Node]) is var (_, services))
             return result with { Problems = [.. result.Problems, new($"{services} has failed on {run.Node}")] };
         return RunProgram(run) is { } problem ? result with { Problems = [.. result.Problems, problem] } : result;
     }

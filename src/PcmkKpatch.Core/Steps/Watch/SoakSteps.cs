@@ -75,10 +75,10 @@ internal sealed class SoakSteps(RunContext context) : PhaseSteps(context)
     {
         if (run.Drain != DrainMode.None || run.Policy.Soak == TimeSpan.Zero)
             return GoToNext(Succeed(run));
-        var (dead, wait) = new ServiceCheck(Ports, Clock).Run(run.Policy);
-        return dead is null
+        var (problem, wait) = new ServiceCheck(Ports, Clock).Run(run.Policy, run.FailingBefore);
+        return problem is null
             ? GoToNext(Succeed(run) with { SoakLeft = wait })
-            : Fail(run, Verdict.Unhealthy, $"unhealthy after the load: {dead} has died on {run.Node}");
+            : Fail(run, Verdict.Unhealthy, $"unhealthy after the load: {problem} on {run.Node}");
     }
 
     private static Run Succeed(Run run)

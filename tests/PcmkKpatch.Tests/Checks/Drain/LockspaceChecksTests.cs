@@ -345,6 +345,10 @@ public sealed class LockspaceChecksTests
 
         public IReadOnlyList<FailCount> FailCounts() => throw new AssertionException(nameof(FailCounts));
 
+        public IReadOnlyList<LastFailure> LastFailures() => [];
+
+        public MonitorSettings Monitor(string resource) => throw new NotSupportedException();
+
         private static ToolFailedException Sorry() => new("/sys/kernel/dlm", null, "sorry");
     }
 }

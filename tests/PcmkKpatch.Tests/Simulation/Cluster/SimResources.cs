@@ -89,8 +89,8 @@ internal sealed partial class SimResources(World world)
     public void Fail(SimNode node, string id)
     {
         node.Running.Remove(id);
-        node.Partition!.Failed.Add((id, node));
-        world.Cluster.Changed(node.Partition);
+        CountFatal(node.Partition!, node, id, "monitor");
+        world.Cluster.Changed(node.Partition!);
     }
 
     public void StartAll(Partition partition)
@@ -142,7 +142,7 @@ internal sealed partial class SimResources(World world)
         else if (WillNotStart.Exists(fails => fails.Id == resource.Id && (fails.Node ?? node) == node))
         {
             // The cluster tries other nodes, but not this one again.
-            partition.Failed.Add((resource.Id, node));
+            CountFatal(partition, node, resource.Id, "start");
             return;
         }
         else
@@ -379,6 +379,7 @@ internal sealed partial class SimResources(World world)
             Blocked = false,
             MonitorInterval = MonitorInterval,
             IsClone = resource.Kind != ResourceKind.Primitive,
+            IsKeptUnpromoted = partition.Cib.Configuration.Unpromoted.Contains(resource.Id),
             Disabled = partition.Cib.Configuration.Disabled.Contains(resource.Id),
             Agent = resource.Id switch
             {

@@ -10,13 +10,14 @@ internal static class Ending
     // A correct worker never takes this many steps without a wait between them.
     private const int MostStepsWithoutWait = 100;
 
-    // With default parameters, a node that was refused several times waits for a day.
+    // With default parameters, a node that was refused several times waits for a day. With any, a rollout waits
+    // ten minutes after each failure of a service.
     private static TimeSpan Within(World world)
     {
         var hasDefaults = world.Policy.RetryDelay > TimeSpan.FromMinutes(1);
         return hasDefaults
             ? TimeSpan.FromHours(24) + (2 * world.Policy.LongestRun)
-            : TimeSpan.FromMinutes(20 + world.Nodes.Count);
+            : TimeSpan.FromMinutes(60 + world.Nodes.Count);
     }
 
     // Longer than each polling interval, the agent's monitor and the join of a node.
@@ -87,6 +88,8 @@ internal static class Ending
         // Its update is incomplete, and it has told you. No other node begins while one is missing.
         if (world.Nodes.Exists(node => node.Partition is null && node.Packages.IsWaitingForYou))
             return null;
+        if (world.Nodes.Exists(node => KeepsStaleCopy(world, node)))
+            return null;
         foreach (var node in world.Nodes)
         {
             if (node.Partition is not { } partition || !node.Joined)
@@ -129,6 +132,11 @@ internal static class Ending
             _ => null,
         };
     }
+
+    // Law 16: you have put the nodes with newer data in standby, and this one has told you that it waits.
+    private static bool KeepsStaleCopy(World world, SimNode node) =>
+        node.Runtime.RequiredAction?.Contains(Catalogue.ReplicaStale.Id, StringComparison.Ordinal) == true
+        && world.Nodes.TrueForAll(other => other.Partition?.Cib.InStandby(other.Name) == true);
 
     // Law 10. With a shared file system, a drain has risks of its own. And nothing shows that a slow stop was fixed.
     private static bool CouldLoseAllServices(World world, SimNode node, Partition partition)

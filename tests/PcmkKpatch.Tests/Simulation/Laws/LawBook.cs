@@ -31,6 +31,7 @@ internal sealed class LawBook(World world)
         new HookIsBalanced(world),
         new NoSecretLeaves(world),
         new NoDataLost(world),
+        new NoStalePrimary(world),
     ];
 
     public void CheckWorld()
@@ -93,7 +94,7 @@ internal sealed class LawBook(World world)
     public void WorkerKilled(SimNode node) => Each(law => law.WorkerKilled(node));
 
     public void ResourceChanges(SimNode node, string resource, string? role) =>
-        _transcript?.ResourceChanges(node, resource, role);
+        Each(law => law.ResourceChanges(node, resource, role));
 
     public void AbortRequested(SimNode node) => Each(law => law.AbortRequested(node));
 

@@ -3,8 +3,8 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 /// <summary>
 /// While the cluster moves the services of a drained or returning node, its run changes no attribute in the CIB. Each
 /// change makes the DC start its work again, and it starts no service before the slowest stop has ended. Allowed: what
-/// needs an administrator, and attributes that were lost. Not checked with faults, because a killed worker publishes
-/// late.
+/// needs an administrator or has needed one, and attributes that were lost. Not checked with faults, because a killed
+/// worker publishes late.
 /// </summary>
 internal sealed class NoDelayedServices(World world) : Law(world)
 {
@@ -14,7 +14,7 @@ internal sealed class NoDelayedServices(World world) : Law(world)
             && node is { StateAttribute: not null, Partition: { } partition, Disk.Journal: { } run }
             && IsMovingServices(run)
             && !World.Cluster.IsDcIdle(partition)
-            && !NodeState.Parse(state).ActionRequired)
+            && !NodeState.Parse(state).ActionRequired && !NodeState.Parse(node.StateAttribute).ActionRequired)
             Violated($"{node} publishes '{state}' in phase {run.Phase}, while the cluster moves its services");
     }
 

@@ -41,7 +41,16 @@ internal sealed class NoServiceDown(World world) : Law(world)
             is Phase.Reverse or Phase.Verify or Phase.Rollback or Phase.Parked
             || (node.Disk.Journal?.Phase == Phase.Load && node.Disk.Probation is { EndsAt: null });
         return IsDrainedByUs(node) && !isUncertain && !IsRestoredUnnoticed(node) && OnlyStartsOn(node).Any()
-            && !WaitsForMigration(node);
+            && !WaitsForMigration(node) && !HasStaleCopy(node);
+    }
+
+    // Law 16 comes first. The node cannot know whether a primary that has crashed took any write.
+    private bool HasStaleCopy(SimNode node)
+    {
+        var (resources, partition) = (World.Cluster.Resources, node.Partition!);
+        return resources.HasData && resources.ShouldHavePrimary(partition)
+            && !World.Nodes.Exists(one => partition.StateOf(one) == MemberState.Online && one.Carries("db"))
+            && node.Disk.Journal?.Policy.Gates.Contains("replica.stale", StringComparison.Ordinal) != true;
     }
 
     // A real DC plans nothing new before the actions in progress have ended, so it would start nothing without our

@@ -5,8 +5,7 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 /// <summary>
 /// Law 12. No node loads a patch before the previous node has survived its whole soak with it. And no drained node
 /// loads it before each service on a node that a run has patched has run with it for soak. A primary is a service of
-/// its own. The same holds for a new kernel and an update. Not checked: runs by hand, and a run whose token was
-/// overwritten.
+/// its own. The same holds for a new kernel and an update. Not checked: a run whose token was overwritten.
 /// </summary>
 internal sealed class OneNodeOnly(World world) : Law(world)
 {
@@ -117,7 +116,7 @@ internal sealed class OneNodeOnly(World world) : Law(world)
     {
         var others = _changes.FindAll(change => change.Subject == subject && change.Node != node
             && change.Boot == change.Node.BootId && Has(change.Node, subject));
-        if (run.IsByHand || others.Select(other => other.Run.Id).Append(run.Id).Any(_overwritten.Contains))
+        if (others.Select(other => other.Run.Id).Append(run.Id).Any(_overwritten.Contains))
             return;
         if (others is [.., var previous] && World.Now - previous.At < Min(previous.Run.Policy.Soak, run.Policy.Soak))
             Violated($"{node} gets {subject} before {previous.Node} has had its whole soak with it");

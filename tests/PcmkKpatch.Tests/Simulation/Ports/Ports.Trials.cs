@@ -29,8 +29,9 @@ internal sealed partial class SimPorts
     bool? ITrials.Monitor(ResourceView resource, TimeSpan limit)
     {
         var resources = world.Cluster.Resources;
-        world.RunProgram(resources.TimeToMonitorByHand, mustEnd: null);
-        return Words("Trials.Monitor", () => null) is null && resources.CanBeMonitoredByHand
+        var hangs = node.Dead.Contains(resource.Id) && node.Hanging.Contains(resource.Id);
+        world.RunProgram(hangs ? limit : resources.TimeToMonitorByHand, mustEnd: null);
+        return Words("Trials.Monitor", () => null) is null && resources.CanBeMonitoredByHand && !hangs
             ? node.Running.ContainsKey(resource.Id) && !node.Dead.Contains(resource.Id)
             : null;
     }

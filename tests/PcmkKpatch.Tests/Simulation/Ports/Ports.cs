@@ -161,6 +161,12 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     IReadOnlyList<FailCount> IImpactForecast.FailCounts() => Call<FailCount[]>("Forecast.FailCounts", () => []);
 
+    IReadOnlyList<LastFailure> IImpactForecast.LastFailures() =>
+        Call<IReadOnlyList<LastFailure>>("Forecast.LastFailures", () => world.Cluster.Resources.ListLastFailures(node));
+
+    // The real one reads the CIB once for each step.
+    MonitorSettings IImpactForecast.Monitor(string resource) => new(world.Cluster.Resources.MonitorTimeout, false);
+
     KernelView IKernel.Read() => Call("Kernel.Read", () => node.Kernel.View());
 
     PatchTransition IKernel.ReadTransition() =>

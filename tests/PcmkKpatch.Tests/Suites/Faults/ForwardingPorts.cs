@@ -51,6 +51,10 @@ internal class ForwardingForecast(IImpactForecast inner) : IImpactForecast
 
     public IReadOnlyList<FailCount> FailCounts() => inner.FailCounts();
 
+    public IReadOnlyList<LastFailure> LastFailures() => inner.LastFailures();
+
+    public virtual MonitorSettings Monitor(string resource) => inner.Monitor(resource);
+
     public IReadOnlyList<StorageResource> StorageResources() => inner.StorageResources();
 
     public LossTimes LossTimes(string node) => inner.LossTimes(node);

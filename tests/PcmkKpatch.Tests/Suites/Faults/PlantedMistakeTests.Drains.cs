@@ -23,6 +23,7 @@ public sealed partial class PlantedMistakeTests
         nameof(Ending),
         (_, ports, _) => ports with { Journal = new ForgetsFailedDrains(ports.Journal) },
         NotStartedElsewhere,
+        Timing.Policy with { Gates = "service.failing=off" },
         nodes: 2);
 
     // The drain takes nearly all of its time. Then another node is in maintenance mode until this one returns.

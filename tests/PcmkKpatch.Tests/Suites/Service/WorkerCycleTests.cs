@@ -161,7 +161,8 @@ public sealed class WorkerCycleTests
 
         story.UntilFirstRunEnded();
 
-        Assert.That((story.A.Disk.Last!.Verdict, story.A.Disk.Last.IsByHand), Is.EqualTo((Verdict.Patched, true)));
+        var run = story.A.Disk.Last!;
+        Assert.That((run.Verdict, run.HasPrivateToken), Is.EqualTo((Verdict.Patched, true)));
         Assert.That(story.A.Worker.Notices.Select(notice => notice.Event), Has.None.EqualTo(Event.ActionRequired));
     }
 

@@ -91,6 +91,7 @@ public sealed partial class BadChangeTests
     {
         var (story, _) = Begin(nodes: 2, Change.Patch, "nothing", Harm.Die, seconds: 0);
         story.World.Cluster.Resources.TimeToMonitorByHand = TimeSpan.FromSeconds(20);
+        story.World.Cluster.Resources.MonitorTimeout = TimeSpan.FromSeconds(5);
 
         story.Until(() => story.B.Disk.Last is not null, "the second run ends", s_long);
 

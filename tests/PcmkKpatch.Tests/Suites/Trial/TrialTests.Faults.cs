@@ -71,7 +71,8 @@ public sealed partial class TrialTests
         var story = Begin();
         story.AtPhase(story.B, phase, _ => story.A.FailingTool = (tool, TimeSpan.MaxValue));
 
-        story.Until(() => story.B.Disk.Last is not null, "its run ends").World.Run(TimeSpan.FromSeconds(5));
+        story.Until(() => story.B.Disk.Last is not null, "its run ends", TimeSpan.FromMinutes(10));
+        story.World.Run(TimeSpan.FromSeconds(5));
 
         ExpectEndOfB(story, verdict, token);
     }

@@ -237,7 +237,7 @@ public sealed partial class TrialTests
     }
 
     [Test]
-    public void rehearsals_runs_by_hand_and_drain_none_do_not_wait([Values("rehearsal", "hand", "none")] string kind)
+    public void a_run_by_hand_waits_but_not_a_rehearsal_or_drain_none([Values("rehearsal", "hand", "none")] string kind)
     {
         var story = Begin(policy: s_policy with { Drain = kind == "none" ? DrainMode.None : DrainMode.Standby });
         story.World.Admin.Hold(story.B);
@@ -251,7 +251,7 @@ public sealed partial class TrialTests
 
         story.Until(() => story.B.Disk.Last is not null || story.B.Disk.Rehearsed.Count > 0, "its run ends");
 
-        Assert.That(story.World.Laws.Marks, Does.Not.ContainKey("phase Trial"));
+        Assert.That(story.World.Laws.Marks.ContainsKey("phase Trial"), Is.EqualTo(kind == "hand"));
     }
 
     [Test]
