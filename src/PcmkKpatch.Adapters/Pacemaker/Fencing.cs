@@ -12,8 +12,10 @@ internal static class Fencing
     // it, to limit watchdog fencing to some nodes.
     private const string WatchdogDevice = "watchdog";
 
-    // It only waits for the message that a crashed node sends before it writes its dump. A node that hangs sends none.
-    private const string DumpAgent = "stonith::fence_kdump";
+    // None of these isolates a node that hangs. fence_kdump only waits for the message that a crashed node sends before
+    // it writes its dump. The others log in to the node, or only pretend to fence it.
+    private static readonly string[] s_unfitAgents =
+        ["fence_kdump", "fence_ssh", "ssh", "external/ssh", "fence_dummy", "null", "suicide"];
 
     /// <summary>Reads all sources. The fencer may have to ask the machines behind its devices.</summary>
     /// <param name="node">The node that may have to be fenced.</param>
@@ -73,7 +75,11 @@ internal static class Fencing
                     .. from device in devices.OrderBy(device => device.Key, StringComparer.Ordinal)
                     let canFence = CanFence(device.Key, node, registered, able, cib)
                     select new FenceDevice(
-                        device.Key, canFence, canFence != false && WorksWithout(node, device, drain)),
+                        device.Key, canFence, canFence != false && WorksWithout(node, device, drain))
+                    {
+                        UnfitAgent = FindUnfitAgent(cib.FindPrimitive(device.Key)),
+                        MeantFor = FenceConfig.GuessNode(device.Key, cib, mon!.Nodes),
+                    },
                 ],
             Levels = levels,
             Watchdog = mayUseWatchdog
@@ -97,7 +103,7 @@ internal static class Fencing
         string device, string node, IReadOnlyList<string> registered, IReadOnlyList<string> able, Cib cib)
     {
         var resource = cib.FindPrimitive(device);
-        if (resource?.Agent == DumpAgent)
+        if (FindUnfitAgent(resource) is not null)
             return false;
         if (able.Contains(device))
             return true;
@@ -106,6 +112,9 @@ internal static class Fencing
         // daemons/fenced/fenced_commands.c. So only the configuration proves that a device does not fence this node.
         return canFence == true && registered.Contains(device) ? null : canFence;
     }
+
+    private static string? FindUnfitAgent(CibResource? device) =>
+        Array.Find(s_unfitAgents, agent => device?.Agent == $"stonith::{agent}");
 
     private static bool? HasWatchdog(bool? isConfiguredAsDevice, bool? canFence, Cib? cib)
     {
@@ -137,6 +146,22 @@ internal static class FenceConfig
             return null;
         var mapped = (map ?? "").Split(s_separators).Select(pair => pair.Split([':', '='])[0]);
         return (list ?? "").Split(s_separators).Concat(mapped).Contains(node, StringComparer.OrdinalIgnoreCase);
+    }
+
+    /// <summary>
+    /// The node of a device without a list of nodes: the one that its parameters name, or else the only one on which it
+    /// must not run. Null if there is none, or if it has a list.
+    /// </summary>
+    public static string? GuessNode(string id, Cib cib, IReadOnlyList<NodeView> nodes)
+    {
+        if (cib.FindPrimitive(id) is not { } device || !IsPlain(device)
+            || AllOf(device, "pcmk_host_list", "pcmk_host_map", "pcmk_host_check").Any())
+            return null;
+        var machines = AllOf(device, "port", "plug", "nodename", "hostname").ToList();
+        var named = nodes.Where(node => machines.Exists(node.IsNamed)).Select(node => node.Name).ToList();
+        if (named.Count == 0)
+            named = [.. cib.GetClusterConfig().KeptAway.Where(ban => ban.Resource == id).Select(ban => ban.Node)];
+        return named is [var only] ? only : null;
     }
 
     /// <summary>The names of the properties that turn fencing off.</summary>

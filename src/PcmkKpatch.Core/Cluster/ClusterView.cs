@@ -56,6 +56,10 @@ public sealed record ClusterView
 
     public NodeView? Node(string name) => Nodes.FirstOrDefault(node => node.Name == name);
 
+    /// <summary>It is that node, or a container or virtual machine that is stopped with it.</summary>
+    public bool LeavesWith(string name, string node) => name == node || (Node(name)?.GuestOf is { } guest
+        && Resources.Any(resource => resource.Id == guest && resource.Nodes.Contains(node)));
+
     public IEnumerable<NodeView> FindOthersInService() =>
         Nodes.Where(node => node.IsInService && node.Name != LocalNode);
 
@@ -145,6 +149,10 @@ public sealed record NodeView
 
     /// <summary>The value of a node attribute. Empty if the node does not have it.</summary>
     public string this[string attribute] => Attributes.GetValueOrDefault(attribute, "");
+
+    /// <summary>Another program means this node by that name. One of the two may lack the domain.</summary>
+    public bool IsNamed(string name) => $"{Name}.".StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase)
+        || name.StartsWith($"{Name}.", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>What the node published, or null. An offline node's old attributes do not count.</summary>
     public string? Published(string attribute) =>

@@ -50,7 +50,14 @@ public sealed record FencingView
 /// <param name="Id">The id of its resource.</param>
 /// <param name="CanFence">It can fence this node; null if that is not known.</param>
 /// <param name="Works">It is started without a failed operation, and a node other than this one can use it.</param>
-public sealed record FenceDevice(string Id, bool? CanFence, bool Works);
+public sealed record FenceDevice(string Id, bool? CanFence, bool Works)
+{
+    /// <summary>Its agent, if that cannot isolate a node that hangs. Otherwise null.</summary>
+    public string? UnfitAgent { get; init; }
+
+    /// <summary>If it has no list of nodes: the one node for which it seems to be meant. Otherwise null.</summary>
+    public string? MeantFor { get; init; }
+}
 
 /// <summary>One attempt to fence a node, from the history of Pacemaker's fencer.</summary>
 /// <param name="Result">The result.</param>

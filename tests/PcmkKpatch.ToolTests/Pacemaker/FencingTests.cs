@@ -297,7 +297,9 @@ internal sealed class FencingTests
         var view = Fencing.Combine(
             "n2", CrmMon.Ask(), ["fence"], ["fence"], Config(), () => forecast.Drain("n2"));
 
-        Assert.That(view.Devices, Is.EqualTo((FenceDevice[])[new("fence", CanFence: true, works)]));
+        Assert.That(
+            view.Devices!.Select(one => (one.Id, one.CanFence, one.Works)).Single(),
+            Is.EqualTo(("fence", (bool?)true, works)));
     }
 
     [Test]

@@ -55,9 +55,10 @@ public static class FencingChecks
             ?.Find(device => device.CanFence is null);
         if (candidate is not null && suitable.Count == 0)
         {
-            var reason = $"{candidate.Id} does not name its nodes. To name them: "
-                + $"pcs stonith update {candidate.Id.AsWord()} pcmk_host_list=…";
-            yield return Catalogue.FencingUnknown.With(view.Node, reason);
+            var unknown = Catalogue.FencingUnknown.With(view.Node, $"{candidate.Id} does not name its nodes");
+            var remedy = HowToNameAll(devices, view.Node)
+                ?? $"name them: pcs stonith update {candidate.Id.AsWord()} pcmk_host_list=…";
+            yield return unknown with { Remedy = remedy };
         }
         else if (view.Watchdog is null)
         {
@@ -65,25 +66,41 @@ public static class FencingChecks
         }
         else if (suitable.Count == 0)
         {
-            yield return Catalogue.FencingNoDevice.With(view.Node);
+            var issue = Catalogue.FencingNoDevice.With(view.Node);
+            var unfit = string.Join(", ", devices.Select(device => device.UnfitAgent).OfType<string>().Distinct());
+            yield return unfit.Length == 0 ? issue : issue with { Why = $"{issue.Why}: {unfit} does not count" };
         }
         else
         {
             var failed = suitable.SelectMany(level => level).Where(device => !device.Works).Select(device => device.Id);
             var issue = Catalogue.FencingDeviceFailed.With(view.Node, failed.Distinct());
-            yield return candidate is null ? issue : WithCandidate(issue, candidate.Id, view.Node);
+            yield return candidate is null ? issue : WithCandidate(issue, candidate.Id, view);
         }
     }
 
     // With a device for each node, this node's fencer only has the devices for the others. If those do not name their
     // nodes, it may take them for its own.
-    private static Issue WithCandidate(Issue failed, string device, string node) => failed with
+    private static Issue WithCandidate(Issue failed, string device, FencingView view)
     {
-        Why = $"{device} does not name its nodes (pcmk_host_list). Without it, {failed.Why}",
-        Remedy = $"if {device} fences {node}: "
-            + $"pcs stonith update {device.AsWord()} pcmk_host_list={node.AsWord()}. "
-            + $"Name the nodes of the other devices, too. Otherwise {failed.Remedy}",
-    };
+        var naming = HowToNameAll(view.Devices!, view.Node) ?? $"if {device} fences {view.Node}: "
+            + $"pcs stonith update {device.AsWord()} pcmk_host_list={view.Node.AsWord()}. "
+            + "Name the nodes of the other devices, too";
+        return failed with
+        {
+            Why = $"{device} does not name its nodes (pcmk_host_list). Without it, {failed.Why}",
+            Remedy = $"{naming}. Otherwise {failed.Remedy}",
+        };
+    }
+
+    // One command for the devices of all nodes. Null if none seems to be meant for this one.
+    private static string? HowToNameAll(IReadOnlyList<FenceDevice> devices, string node)
+    {
+        var commands = devices.Where(device => device is { MeantFor: not null, UnfitAgent: null })
+            .Select(device => $"pcs stonith update {device.Id.AsWord()} pcmk_host_list={device.MeantFor!.AsWord()}");
+        return devices.Any(device => device.MeantFor == node)
+            ? $"if each device fences the node that is named here: {string.Join(" && ", commands)}"
+            : null;
+    }
 
     // A level may name a device that does not exist.
     private static FenceDevice Find(string id, IReadOnlyList<FenceDevice> devices) =>
