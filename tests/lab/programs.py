@@ -79,7 +79,7 @@ def tool(tests: str) -> tuple:
 def tools_of(release: str) -> tuple:
     """The tools' tests with the Pacemaker of another Debian release. It omits those that never call it."""
     others = (f"FullyQualifiedName!~ToolTests.{folder}." for folder in ("Livepatch", "Updates", "Report"))
-    return ("tests/with-pacemaker", release, *tool("&".join(["TestCategory!=Tool", "TestCategory!=Browser", *others])))
+    return ("tests/with-pacemaker", release, *tool("&".join(["TestCategory!=Tool", "TestCategory!=Browser", "TestCategory!=Server", *others])))
 
 
 # The same as in `make unit`.
@@ -87,7 +87,7 @@ SOME_WORLDS = {"PCMK_KPATCH_WORLDS": "250", "PCMK_KPATCH_EVERY": "120", "DOTNET_
 
 # The category Tool has no tests, but the tools for `make soak` and `make replay`.
 PROGRAMS = (
-    Program("tools", tool("TestCategory!=Browser&(TestCategory!=Long|TestCategory=Gate)"), "gate"),
+    Program("tools", tool("TestCategory!=Browser&TestCategory!=Server&(TestCategory!=Long|TestCategory=Gate)"), "gate"),
     Program("unit", unit("TestCategory!=Tool"), "gate", SOME_WORLDS, runs_anywhere=True),
     Program("lint", ("tests/lint",), "gate", runs_anywhere=True),
     Program("coverage", ("tests/coverage",)),
@@ -95,6 +95,8 @@ PROGRAMS = (
     Program("packages", ("tests/package/run",)),
     Program("slow-tools", tool("TestCategory!=Browser&TestCategory=Long&TestCategory!=Gate")),
     Program("browser", tool("TestCategory=Browser"), tree="browser"),
+    Program("postgresql", tool("FullyQualifiedName~PostgresqlServerTests"), tree="postgresql"),
+    Program("mariadb-redis", tool("FullyQualifiedName~MariadbAndRedisServerTests"), tree="databases"),
     Program("random-clusters", unit("FullyQualifiedName~RandomWorldTests&TestCategory!=Tool"), environment={"PCMK_KPATCH_WORLDS": "2000"}),
     # Pacemaker 3.0.1, as in RHEL 10.2, or later.
     Program("tools-forky", tools_of("forky")),

@@ -10,19 +10,21 @@ internal sealed class Replicas(Func<Cib> cib, Func<CibDocument> document) : IRep
     public DateTimeOffset? ReadStart(string resource, string node) =>
         OperationHistory.ReadStart(document().OpenText(), resource, node);
 
-    public IReadOnlyList<string> Ask(ReplicaTool tool, string resource, IReadOnlyList<NodeView> replicas)
+    public IReadOnlyList<ReplicaState> Ask(ReplicaTool tool, string resource, IReadOnlyList<NodeView> replicas) =>
+        [.. Open(tool, resource).Ask(replicas)];
+
+    public CommitRule ReadCommitRule(ReplicaTool tool, string resource, bool isPrimary) =>
+        Open(tool, resource).ReadCommitRule(isPrimary);
+
+    // drbdsetup would load the kernel's module. So it only runs if that is loaded, or if the cluster uses it.
+    public IReadOnlyList<DrbdResource> ReadDrbd()
     {
-        var database = new DatabaseTools(resource, name => ReadParameter(resource, name), replicas);
-        var caughtUp = tool switch
-        {
-            ReplicaTool.PsqlOfPgsql => database.AskPgsql(),
-            ReplicaTool.PsqlOfPaf => database.AskPaf(),
-            ReplicaTool.Drbdsetup => database.AskDrbd(),
-            ReplicaTool.Mysql => database.AskMysql(),
-            ReplicaTool.RedisCli => database.AskRedis(),
-            _ => database.AskSqlServer(),
-        };
-        return [.. caughtUp.Select(replica => replica.Name)];
+        static bool UsesDrbd(CibResource resource) => resource.Agent.StartsWith("ocf:linbit:", StringComparison.Ordinal)
+            || resource.InheritedParameters.WithReferences
+                .Any(pair => pair.Value.StartsWith("/dev/drbd", StringComparison.Ordinal));
+        var mayRun = File.Exists("/proc/drbd")
+            || (Tool.Find(Drbdsetup.Name) is not null && cib().Primitives.Any(UsesDrbd));
+        return mayRun ? Drbdsetup.ReadAll() : [];
     }
 
     public bool IsCalledBy(string program, string hook) => hook == program || Fact.IsTrue(() =>
@@ -32,4 +34,18 @@ internal sealed class Replicas(Func<Cib> cib, Func<CibDocument> document) : IRep
         var lines = text.Split('\n').Where(line => !line.TrimStart().StartsWith('#'));
         return lines.Any(line => line.Contains(name, StringComparison.Ordinal)) || text == Files.ReadText(program);
     });
+
+    private DatabaseTool Open(ReplicaTool tool, string resource)
+    {
+        string? Read(string name) => ReadParameter(resource, name);
+        return tool switch
+        {
+            ReplicaTool.PsqlOfPgsql => new Psql(Read, isPaf: false),
+            ReplicaTool.PsqlOfPaf => new Psql(Read, isPaf: true),
+            ReplicaTool.Drbdsetup => new Drbdsetup(resource, Read),
+            ReplicaTool.Mysql => new MysqlClient(resource, Read),
+            ReplicaTool.RedisCli => new RedisCli(Read),
+            _ => new Sqlcmd(Read),
+        };
+    }
 }

@@ -204,6 +204,7 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
     private readonly Lazy<IReadOnlyList<LastFailure>> _lastFailures;
     private readonly Dictionary<string, Task<IReadOnlyList<string>>> _able = new(StringComparer.Ordinal);
     private readonly Lazy<Simulation> _simulation;
+    private readonly Dictionary<string, Forecast> _forecasts = new(StringComparer.Ordinal);
 
     /// <param name="ask">Returns the output of crm_mon. By default, crm_mon runs.</param>
     public PacemakerForecast(Func<CrmMon>? ask = null)
@@ -274,7 +275,7 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
     public Task<Dictionary<string, Forecast>> StartWholeDrains(IReadOnlyList<Forecast> drains, int members) =>
         _simulation.Value.StartWholeDrains(drains, members);
 
-    public Forecast Drain(string node) => _simulation.Value.Drain(node);
+    public Forecast Drain(string node) => Predict($"drain {node}", node, simulation => simulation.Drain(node));
 
     /// <summary>
     /// This reads the CIB again: a run has waited for the DC since its checks, so resources may have moved.
@@ -286,7 +287,7 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
             yield return forecast;
     }
 
-    public Forecast Loss(string node) => _simulation.Value.Loss(node);
+    public Forecast Loss(string node) => Predict($"loss {node}", node, simulation => simulation.Loss(node));
 
     /// <summary>This looks at the CIB again: a run asks it repeatedly while your health_check runs.</summary>
     public ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>
@@ -320,5 +321,12 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
     {
         if (_simulation.IsValueCreated)
             _simulation.Value.Dispose();
+    }
+
+    private Forecast Predict(string question, string node, Func<Simulation, Forecast> ask)
+    {
+        ClusterView ReadView() => PacemakerCluster.View(Mon(), node, quorumByMembership: true, isDcIdle: true);
+        return _forecasts[question] = _forecasts.GetValueOrDefault(question)
+            ?? Databases.Elections.Follow(ask(_simulation.Value), ReadView, () => _document.Value, ask);
     }
 }

@@ -5,6 +5,8 @@ public static partial class Catalogue
     /// <summary>Our hook for the agent pgsql.</summary>
     internal const string PgsqlHook = "/usr/share/pcmk-kpatch/hooks/pgsql";
 
+    private const string OpenGates = ", and repeat what is set there: pcs resource update kpatch gates=…";
+
     private const string SeeHana = "See /usr/share/pcmk-kpatch/docs/your-cluster.md";
 
     /// <summary>The cause of drain.stranded and survivable.stranded if no replica can become the primary.</summary>
@@ -14,6 +16,35 @@ public static partial class Catalogue
         Remedy = "wait until the replica has caught up, or repair the replication; see: crm_mon -1A. The run is then "
             + "tried again",
     };
+
+    /// <summary>Completes the command with which the remedy of that issue accepts its risk.</summary>
+    /// <param name="issue">Any issue.</param>
+    /// <param name="gates">The parameter as it is now.</param>
+    public static Issue Accepting(Issue issue, string gates)
+    {
+        var others = (GateLevels.Parse(gates, out _) ?? GateLevels.Default).ToString()
+            .Split(", ", StringSplitOptions.RemoveEmptyEntries)
+            .Where(gate => !gate.StartsWith($"{issue.Id}=", StringComparison.Ordinal));
+        var all = $"gates={string.Join(',', others.Append($"{issue.Id}=warn"))}";
+        var command = $": pcs resource update kpatch {all.AsWord()}";
+        return issue with { Remedy = issue.Remedy.Replace(OpenGates, command, StringComparison.Ordinal) };
+    }
+
+    // Law 10
+
+    public static readonly IssueKind ReplicaNeeded = new(
+        "replica.needed",
+        "while {node} is drained, {resource} cannot commit: it needs {needed} of its replicas, and {left} would remain",
+        "add a replica, or let the database commit with fewer. To accept that clients wait while each node is drained, "
+            + "add replica.needed=warn to gates" + OpenGates)
+    { IsSettable = true, ActionRequired = true };
+
+    /// <summary>replica.unknown, if the tool does not say which replicas the primary waits for.</summary>
+    public static Issue WhetherReplicaIsNeeded(string node, string resource, string reason) =>
+        ReplicaUnknown.With(node, resource, reason) with
+        {
+            Why = $"it is unknown whether {resource} can commit while {node} is drained: {reason}",
+        };
 
     // Law 16
 
@@ -37,6 +68,25 @@ public static partial class Catalogue
             + "pcs resource update kpatch gate_command=/usr/local/sbin/replicas-gate")
     { ActionRequired = true };
 
+    /// <summary>replica.unknown, if DRBD does not answer.</summary>
+    public static Issue WhetherPeerHasData(string node, string reason) => ReplicaUnknown.With(node, "", reason) with
+    {
+        Why = $"it is unknown whether a peer has the data of the DRBD devices on {node}: {reason}",
+    };
+
+    /// <summary>replica.unknown, if the tool is in a package of its own.</summary>
+    public static Issue WithoutTool(Issue unknown, string package) => unknown with
+    {
+        Remedy = $"install the tool on every node: dnf install {package.AsWord()}. Or {unknown.Remedy}",
+    };
+
+    public static readonly IssueKind ReplicaUnchecked = new(
+        "replica.unchecked",
+        "the replicas of {resource} are not checked: a node is drained even if no other one has its data",
+        "let a program of yours check that (see \"Databases\" in /usr/share/pcmk-kpatch/docs/your-cluster.md): "
+            + "pcs resource update kpatch gate_command=/usr/local/sbin/replicas-gate")
+    { IsSettable = true, Level = GateLevel.Warn };
+
     public static readonly IssueKind PgsqlLockFile = new(
         "pgsql.lock-file",
         "{node} runs the primary of {resource}, which would not start again after a drain, because of its lock file",
@@ -56,8 +106,7 @@ public static partial class Catalogue
         "{node} is part of the SAP HANA scale-out system {resource}: a standby stops the database of its whole site, "
             + "which on the primary site means an outage or a takeover. The agent also does not recognise our standby",
         "patch without a drain: pcs resource update kpatch drain=none rollback=. Or accept the risk: add "
-            + "hana.scale-out=warn to gates, and repeat what is set there: pcs resource update kpatch gates=…. "
-            + SeeHana)
+            + "hana.scale-out=warn to gates" + OpenGates + ". " + SeeHana)
     { IsSettable = true, ActionRequired = true };
 
     public static readonly IssueKind HanaNoRegister = new(

@@ -9,6 +9,14 @@ public static partial class Catalogue
         "while {node} is in standby, these resources cannot run on any other node: {resources}",
         "allow them on another node (see: pcs constraint location), or " + LetThemStop);
 
+    /// <summary>drain.stranded or survivable.stranded, if the whole list for allow_stranded is known.</summary>
+    public static Issue LettingStop(Issue stranded, IEnumerable<string> names) => stranded with
+    {
+        Remedy = "if they belong to their node, let them stop with it: pcs resource update kpatch "
+            + $"allow_stranded={string.Join(',', names)}".AsWord()
+            + ". Otherwise allow them on another node (see: pcs constraint location)",
+    };
+
     public static readonly IssueKind DrainCapacity = new(
         "drain.capacity",
         "while {node} is in standby, no other node has enough capacity for {resources}",

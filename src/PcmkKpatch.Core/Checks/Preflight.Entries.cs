@@ -168,7 +168,7 @@ public sealed partial record Preflight
         reason => Catalogue.DrainForecastUnknown.With(reason));
 
     private IReadOnlyList<Issue> CheckHana() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
-        () => HanaChecks.Check(Node, Cluster, Ports.Forecast.Config),
+        () => HanaChecks.Check(Node, Cluster, Ports.Forecast.Config).Select(WithGates),
         reason => Catalogue.DrainForecastUnknown.With(reason));
 
     private IEnumerable<Issue> CheckLockFile() =>
@@ -177,8 +177,24 @@ public sealed partial record Preflight
     private IReadOnlyList<Issue> CheckReplicas() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
         () => Evidence.Check(), reason => Catalogue.DrainForecastUnknown.With(reason));
 
-    private IEnumerable<Issue> WithCause(IEnumerable<Issue> issues) =>
-        ReplicaChecks.Explain(issues, Node, Cluster, Policy.Stranded());
+    private IReadOnlyList<Issue> CheckCommits() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
+        () => new NeededReplicas(Ports.Forecast, Cluster, Node, Policy).Check().Select(WithGates),
+        reason => Catalogue.DrainForecastUnknown.With(reason));
+
+    private IReadOnlyList<Issue> CheckDrbd() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
+        () => DataWithoutRole.CheckDrbd(Ports, Cluster, Policy, Now.Wall),
+        reason => Catalogue.DrainForecastUnknown.With(reason));
+
+    private IEnumerable<Issue> CheckStores() =>
+        StopsEverything(Policy, Drain) ? DataWithoutRole.CheckStores(Node, Cluster, Policy) : [];
+
+    private Issue WithGates(Issue issue) => Catalogue.Accepting(issue, Policy.Gates);
+
+    private IEnumerable<Issue> WithCause(IEnumerable<Issue> issues, Func<string, Forecast> predict)
+    {
+        var advised = issues.Select(issue => new PinnedResources(Cluster, Policy, predict).Advise(issue, Node));
+        return ReplicaChecks.Explain(advised, Node, Cluster, Policy.Stranded());
+    }
 
     // While a run has the token, it may be the run's own standby. You must not end that.
     private IEnumerable<Issue> CheckOthers()

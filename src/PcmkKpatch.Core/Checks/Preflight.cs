@@ -65,11 +65,14 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Node, Stage.Acquire | Stage.Gate | Stage.Evacuation, on => on.CheckHana()),
         new(Scope.Node, Stage.Acquire | Stage.Gate, on => on.CheckLockFile()),
         new(Scope.Node, Stage.Acquire | Stage.Gate | Stage.Standby | Stage.Evacuation, on => on.CheckReplicas()),
+        new(Scope.Node, Stage.Acquire | Stage.Gate | Stage.Standby | Stage.Evacuation, on => on.CheckCommits()),
+        new(Scope.ThisNode, Stage.Acquire | Stage.Gate | Stage.Standby | Stage.Evacuation, on => on.CheckDrbd()),
+        new(Scope.Node, Stage.Gate, on => on.CheckStores()),
         new(Scope.Node, Stage.Risk | Stage.Evacuation, on => on.CheckOthers()),
         new(Scope.Node, Stage.Risk, on => on.CheckFencing()),
         new(Scope.Node, Stage.Risk, on => QuorumChecks.Check(on.Ports.Forecast, on.Cluster)),
-        new(Scope.Node, Stage.Risk | Stage.Evacuation, on => on.WithCause(on.CheckDrain())),
-        new(Scope.Node, Stage.Risk, on => on.WithCause(on.CheckLoss())),
+        new(Scope.Node, Stage.Risk | Stage.Evacuation, on => on.WithCause(on.CheckDrain(), on.Ports.Forecast.Drain)),
+        new(Scope.Node, Stage.Risk, on => on.WithCause(on.CheckLoss(), on.Ports.Forecast.Loss)),
         new(Scope.Node, Stage.Risk, on => on.CheckMoves()),
         new(Scope.Cluster, Stage.Risk, on => DriftChecks.Check(on.Cluster, on.Now.Wall)),
         new(Scope.Node, Stage.Risk, on => MixtureChecks.Check(on.Node, on.Cluster)),
@@ -174,7 +177,11 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
     public Issue? FindWhyNoEvacuation()
     {
         var on = this with { Policy = Policy with { AllowStranded = "" }, Drain = DrainMode.Standby };
-        string[] stops = [Catalogue.DrainStranded.Id, Catalogue.DrainCapacity.Id, Catalogue.DrainFailedElsewhere.Id];
+        string[] stops =
+        [
+            Catalogue.DrainStranded.Id, Catalogue.DrainCapacity.Id, Catalogue.DrainFailedElsewhere.Id,
+            Catalogue.ReplicaNeeded.Id,
+        ];
         string[] harmless = [Catalogue.ClusterMemberOffline.Id, Catalogue.DrainForecastBusy.Id];
         return s_checks.Where(check => check.Stages.HasFlag(Stage.Evacuation)).SelectMany(on.Find).FirstOrDefault(one =>
             stops.Contains(one.Id) || (!harmless.Contains(one.Id) && on.Levels.LevelOf(one) == GateLevel.Refuse));

@@ -15,6 +15,8 @@ public sealed class GateLevelsTests
         ["fencing.device-failed"] = GateLevel.Refuse,
         ["fencing.recent"] = GateLevel.Refuse,
         ["fencing.unknown"] = GateLevel.Refuse,
+        ["replica.needed"] = GateLevel.Refuse,
+        ["replica.unchecked"] = GateLevel.Warn,
         ["hana.no-register"] = GateLevel.Refuse,
         ["hana.scale-out"] = GateLevel.Refuse,
         ["hana.takeover"] = GateLevel.Warn,

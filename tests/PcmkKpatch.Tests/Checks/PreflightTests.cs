@@ -85,7 +85,8 @@ public sealed class PreflightTests
         var forecast = s_bad with { Asked = [] };
 
         Check(forecast, mode: DrainMode.None).Expect("fencing.disabled", "survivable.quorum", "survivable.stranded");
-        Assert.That(forecast.Asked, Is.EqualTo((string[])["a", "a"]));
+        // The advice needs the loss of each node.
+        Assert.That(forecast.Asked, Is.EqualTo((string[])["a", "a", "a", "b"]));
         Check(new FakeForecast { Failing = "*" }, mode: DrainMode.None)
             .Expect("fencing.unknown", "survivable.unknown", "survivable.unknown");
     }
@@ -96,7 +97,7 @@ public sealed class PreflightTests
         var (forecast, policy) = (s_bad with { Asked = [] }, Parameters.Defaults with { Rollback = Rollback.Reboot });
 
         Check(forecast, policy, DrainMode.None).Expect(s_complaints);
-        Assert.That(forecast.Asked, Is.EqualTo((string[])["a", "drain of a", "a"]));
+        Assert.That(forecast.Asked, Is.EqualTo((string[])["a", "drain of a", "a", "a", "b"]));
     }
 
     [Test]

@@ -51,6 +51,10 @@ TREES = {
     # All that a cluster needs.
     "core": (core_tree("bookworm"), "100 MB to download, 0.4 GB on disk"),
     "tools": (TOOLS, "250 MB to download, 2 GB on disk"),
+    # Real database servers.
+    "postgresql": (Tree("postgresql-bookworm", "bookworm", ("postgresql",), parent=node_tree("bookworm")), "about 200 MB to download, 1.5 GB on disk"),
+    "databases": (Tree("databases-bookworm", "bookworm", ("mariadb-server", "redis-server"), parent=node_tree("bookworm")),
+                  "about 200 MB to download, 1.5 GB on disk"),
     # A browser, to show and print reports.
     "browser": (Tree("browser", "bookworm", ("chromium", "poppler-utils"), parent=TOOLS), "440 MB to download, 4 GB on disk"),
 }

@@ -29,10 +29,21 @@ public static class ReplicaChecks
         return hook is null ? issues : issues.Select(issue => Catalogue.BesideYourHook(issue, hook));
     }
 
+    /// <summary>What you must know of a parked node besides its reason: a sentence for each stopped replica.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="view">The cluster.</param>
+    /// <param name="before">What was active before its drain.</param>
+    public static string DescribeAbsence(
+        string node, ClusterView view, IReadOnlyDictionary<string, ResourceLevel> before) => string.Concat(
+        from resource in view.Resources.DistinctBy(resource => resource.Id)
+        let cost = AgentProfile.Of(resource).CostOfAbsence
+        where cost is not null && before.GetValueOrDefault(resource.Id)?.Nodes?.Contains(node) == true
+        where !view.ActiveOn(node).Contains(resource.Id)
+        select $". Do not wait long, because {resource.Id} is stopped on {node}: {cost}");
+
     private static Issue Explain(Issue stranded, string node, ClusterView view, IReadOnlyCollection<string> mayStop)
     {
-        bool IsHere(string name) => name == node || view.Resources.Any(
-            guest => guest.Id == view.Node(name)?.GuestOf && guest.Nodes.Contains(node));
+        bool IsHere(string name) => view.LeavesWith(name, node);
         var primaries = view.Resources.Where(resource => resource.Promoted && resource.Nodes.Any(IsHere));
         var allowed = ResourceNames.Resolve(mayStop, view);
         foreach (var primary in primaries.Where(resource => !allowed.Contains(resource.Bundle ?? resource.Id)))

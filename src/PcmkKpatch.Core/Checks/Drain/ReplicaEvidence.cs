@@ -48,56 +48,74 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
             return CheckErs(primary, replicas, ShowResources);
         if (!profile.IsKnown)
             return Catalogue.ReplicaUnknown.With(node, primary.Id, $"its agent {primary.Agent} is not known to us");
+        replicas = replicas.FindAll(profile.HasOwnCopy);
         if (replicas.Count == 0)
             return Catalogue.ReplicaBehind.With(node, primary.Id, "no replica runs on another node", ShowResources);
-        var published = replicas.ToLookup(profile.Read, replica => replica.Node);
-        List<NodeView> possible = [.. published[ReplicaState.CaughtUp], .. published[ReplicaState.Unknown]];
-        var answer = possible.Count > 0 ? Ask(profile, primary, possible) : Fact.Known<IReadOnlyList<string>>([]);
-        if (answer.IsKnown(out var caughtUp, out var why))
-            return CheckSuccessor(primary, profile, replicas, caughtUp);
-        if (published[ReplicaState.CaughtUp].Select(replica => replica.Name).ToList() is { Count: > 0 } inSync)
-            return CheckSuccessor(primary, profile, replicas, inSync);
+        var states = replicas.DistinctBy(one => one.Node.Name).ToDictionary(one => one.Node.Name, profile.Read);
+        var why = AskTool(profile, primary, states);
+        var successors = FindSuccessors(primary, profile, states);
+        if (successors.FindAll(name => states[name] == ReplicaState.Behind) is { Count: > 0 } behind)
+            return DescribeBehind(primary, profile, behind);
         // Another node asks its database itself, and publishes if it waits.
-        return CheckSuccessor(primary, profile, replicas, [.. possible.Select(replica => replica.Name)])
-            ?? (node == view.LocalNode ? Catalogue.ReplicaUnknown.With(node, primary.Id, why) : null);
+        if (node != view.LocalNode || successors.TrueForAll(name => states[name] == ReplicaState.CaughtUp))
+            return null;
+        var unknown = Catalogue.ReplicaUnknown.With(node, primary.Id, why);
+        return profile.PackageOfTool is { } package && why.EndsWith(IReplicas.CannotBeStarted, StringComparison.Ordinal)
+            ? Catalogue.WithoutTool(unknown, package)
+            : unknown;
     }
 
-    private Fact<IReadOnlyList<string>> Ask(AgentProfile profile, ResourceView primary, List<NodeView> replicas) =>
-        profile.Tool is { } tool && primary.Nodes.Contains(view.LocalNode)
-            ? Fact.Try(() => Replicas.Ask(tool, primary.Id, replicas))
-            : Fact.Unknown<IReadOnlyList<string>>("it cannot be asked in its container or virtual machine");
-
-    // Some agents let the cluster promote a replica that is behind, although another one is not.
-    private Issue? CheckSuccessor(
-        ResourceView primary, AgentProfile profile, List<Replica> replicas, IReadOnlyList<string> caughtUp)
+    // What the tool shows replaces what the agent has published. Returns why a state may still be unknown.
+    private string AskTool(AgentProfile profile, ResourceView primary, Dictionary<string, ReplicaState> states)
     {
-        List<string> behind = [.. replicas.Select(replica => replica.Node.Name).Except(caughtUp)];
-        if (behind.Count > 0 && caughtUp.Count > 0)
-        {
-            var promotions = ports.Forecast.Drain(node).Promotions
-                .Where(promotion => promotion.Resource.Split(':')[0] == primary.Id);
-            behind = [.. behind.Intersect(promotions.Select(promotion => promotion.Node))];
-        }
+        if (profile.Tool is not { } tool || !primary.Nodes.Contains(view.LocalNode))
+            return "it cannot be asked in its container or virtual machine";
+        List<NodeView> possible = [.. view.Nodes.Where(other => states.ContainsKey(other.Name))
+            .Where(other => states[other.Name] != ReplicaState.Behind)];
+        var answer = Fact.Try(() => possible.Count > 0 ? Replicas.Ask(tool, primary.Id, possible) : []);
+        foreach (var (replica, state) in possible.Zip(answer.OrNull() ?? []))
+            states[replica.Name] = state == ReplicaState.Unknown ? states[replica.Name] : state;
+        return answer.Unknown ?? "its tool does not show how far the replica is";
+    }
 
-        if (behind.Count == 0)
-            return null;
-        if (behind.Find(HasJustReturned) is { } returned)
+    // The replicas that may become the primary. Some agents let the cluster promote one that is behind, although
+    // another one is not. An agent that elects takes the one with the newest data.
+    private List<string> FindSuccessors(
+        ResourceView primary, AgentProfile profile, Dictionary<string, ReplicaState> states)
+    {
+        List<string> all = [.. states.Keys];
+        if (states.Values.Distinct().Count() == 1)
+            return all;
+        var best = states.ContainsValue(ReplicaState.CaughtUp) ? ReplicaState.CaughtUp : ReplicaState.Unknown;
+        var promoted = profile.ElectsLate(primary, view) ? [] : ports.Forecast.Drain(node).Promotions
+            .Where(promotion => promotion.Resource.Split(':')[0] == primary.Id).Select(promotion => promotion.Node);
+        return all.Intersect(promoted).ToList() is { Count: > 0 } chosen
+            ? chosen
+            : all.FindAll(name => states[name] == best);
+    }
+
+    private Issue DescribeBehind(ResourceView primary, AgentProfile profile, List<string> behind)
+    {
+        if (behind.Find(name => HasJustReturned(name, ports.Trials, now)) is { } returned)
             return Catalogue.ReplicaStarting.With(node, primary.Id, returned);
         var reason = $"its replica on {string.Join(", ", behind)} has not caught up";
         return Catalogue.ReplicaBehind.With(node, primary.Id, reason, profile.Command);
     }
 
-    private bool HasJustReturned(string replica) => ports.Trials.ReadHistories()
-        .Where(history => history.Node == replica).SelectMany(history => history.Runs)
+    internal static bool HasJustReturned(string node, ITrials trials, DateTimeOffset now) => trials.ReadHistories()
+        .Where(history => history.Node == node).SelectMany(history => history.Runs)
         .Any(run => (now - run.Ended).Duration() < s_timeToCopy);
 
-    private IEnumerable<SapInstance> FindEnqueueServers() => SapInstanceProfile.FindAll(view, Replicas)
+    private IEnumerable<SapInstance> FindSapInstances() =>
+        SapInstanceProfile.FindAll(view).Select(resource => SapInstance.Read(resource, Replicas));
+
+    private IEnumerable<SapInstance> FindEnqueueServers() => FindSapInstances()
         .Where(server => server is { HoldsLocks: true, Resource.Active: true } && server.Resource.Nodes.Any(IsHere));
 
     // Null also if the system has no ERS.
     private Issue? CheckErs(SapInstance server)
     {
-        var all = SapInstanceProfile.FindAll(view, Replicas).Where(ers => ers.IsErs && ers.Sid == server.Sid)
+        var all = FindSapInstances().Where(ers => ers.IsErs && ers.Sid == server.Sid)
             .Select(ers => ers.Resource).ToList();
         if (all.Count == 0)
             return null;
@@ -125,7 +143,5 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
            select new Replica(instance, other, view, ports.Forecast),
     ];
 
-    // A container or a virtual machine is stopped with its host.
-    private bool IsHere(string name) => name == node || (view.Node(name)?.GuestOf is { } guest
-        && view.Resources.Any(resource => resource.Id == guest && resource.Nodes.Contains(node)));
+    private bool IsHere(string name) => view.LeavesWith(name, node);
 }

@@ -128,7 +128,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
             && run.Policy.Timetable().Open(Now.Wall) is null;
         // Each question about the replicas logs in to a database.
         var isLong = isClosed || ScheduleChecks.IsOfTimetable(issue.Id) || issue.Id == Catalogue.ScheduleMinAge.Id
-            || issue.Id == Catalogue.ScheduleUpdate.Id
+            || issue.Id == Catalogue.ScheduleUpdate.Id || issue.Id == Catalogue.ReplicaNeeded.Id
             || issue.Id == Catalogue.ReplicaBehind.Id || issue.Id == Catalogue.ReplicaUnknown.Id;
         var poll = isLong ? s_windowPoll : IdlePoll;
         // Before the first rollout, it is normal that none is allowed. Later, something has deleted the token. A run

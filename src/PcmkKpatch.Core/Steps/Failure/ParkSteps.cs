@@ -41,6 +41,7 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
         }
 
         var whatToDo = ParkedAdvice.Find(parked, requested: run.Work.IsPredictable ? UpdateKind.All : UpdateKind.Hook);
+        reason += ReplicaChecks.DescribeAbsence(run.Node, view, run.ResourceBaseline);
         return new UndoSteps(Context).TakeOver(run, parked)
             ?? WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {reason}", whatToDo));
     }

@@ -5,8 +5,11 @@ using PcmkKpatch.Tests.Suites;
 namespace PcmkKpatch.Tests.Checks;
 
 /// <summary>The primary of "db" is on a, and its replica on b. Settings are written as name=value,name=value.</summary>
-public sealed class ReplicaEvidenceTests
+public sealed partial class ReplicaEvidenceTests
 {
+    private const ReplicaState CaughtUp = ReplicaState.CaughtUp;
+    private const ReplicaState Lags = ReplicaState.Behind;
+    private const ReplicaState Hidden = ReplicaState.Unknown;
     private const string Behind = "replica.behind";
     private const string Unknown = "replica.unknown";
     private const string Hook = "/usr/share/pcmk-kpatch/hooks/pgsql";
@@ -24,7 +27,7 @@ public sealed class ReplicaEvidenceTests
     [TestCase("heartbeat:pgsql", "db-data-status=CATCHUP|ASYNC", "", Behind)]
     [TestCase("heartbeat:pgsql", "db-data-status=DISCONNECT", "", Behind)]
     [TestCase("heartbeat:pgsql", "", "", Unknown)]
-    [TestCase("heartbeat:pgsqlms", "master-db=1000", "maxlag=1024", "")]
+    [TestCase("heartbeat:pgsqlms", "master-db=1000", "maxlag=1024", Unknown)]
     [TestCase("heartbeat:pgsqlms", "master-db=1000", "", Unknown)]
     [TestCase("heartbeat:pgsqlms", "master-db=-1000", "maxlag=1024", Behind)]
     [TestCase("linbit:drbd", "master-db=10000", "", "")]
@@ -34,14 +37,14 @@ public sealed class ReplicaEvidenceTests
     [TestCase("linbit:drbd", "master-db=40", "adjust_master_score=0 20 30 40", "")]
     [TestCase("linbit:drbd", "master-db=40", "adjust_master_score=0 40 40 40", Unknown)]
     [TestCase("heartbeat:mysql", "readable=1", "", Unknown)]
-    [TestCase("heartbeat:mysql", "readable=1", "max_slave_lag=5", "")]
-    [TestCase("heartbeat:mysql", "ready=0,readable=1", "reader_attribute=ready,max_slave_lag=5", Unknown)]
+    [TestCase("heartbeat:mysql", "readable=1", "max_slave_lag=5", Unknown)]
     [TestCase("heartbeat:mariadb", "readable=0", "", Unknown)]
     [TestCase("heartbeat:galera", "master-db=100", "", Behind)]
     [TestCase("heartbeat:redis", "master-db=101", "", Unknown)]
     [TestCase("heartbeat:db2", "master-db=8000", "", "")]
     [TestCase("heartbeat:db2", "", "", Behind)]
     [TestCase("mssql:ag", "master-db=10", "", Unknown)]
+    [TestCase("mssql:agv2", "master-db=-INFINITY", "", Behind)]
     [TestCase("mssql:ag", "master-db=-INFINITY", "", Behind)]
     public void what_the_agent_publishes_decides_if_its_tool_does_not_answer(
         string agent, string attributes, string parameters, string ids) =>
@@ -57,8 +60,47 @@ public sealed class ReplicaEvidenceTests
     [TestCase("mssql:ag", "master-db=10")]
     public void the_tool_knows_better(string agent, string attributes)
     {
-        Assert.That(Check(Database(agent, attributes), new() { CaughtUp = ["b"] }), Is.Empty);
-        Assert.That(Check(Database(agent, attributes), new() { CaughtUp = [] }), Is.EqualTo(Behind));
+        Assert.That(Check(Database(agent, attributes), new() { Shown = [CaughtUp] }), Is.Empty);
+        Assert.That(Check(Database(agent, attributes), new() { Shown = [Lags] }), Is.EqualTo(Behind));
+    }
+
+    [TestCase("heartbeat:pgsql", "db-data-status=STREAMING|ASYNC", null, "")]
+    [TestCase("heartbeat:pgsql", "", null, Unknown)]
+    [TestCase("heartbeat:pgsqlms", "master-db=1000", null, Unknown)]
+    [TestCase("heartbeat:pgsqlms", "master-db=1000", "/gate", "")]
+    public void what_the_tool_does_not_show_is_unknown(string agent, string attributes, string? gate, string ids) =>
+        Assert.That(Check(Database(agent, attributes), new() { Shown = [Hidden] }, "a", gate), Is.EqualTo(ids));
+
+    // The cluster would promote b.
+    [TestCase("mysql", CaughtUp, Lags, "")]
+    [TestCase("mysql", CaughtUp, Hidden, "")]
+    [TestCase("mysql", Lags, CaughtUp, Behind)]
+    [TestCase("mysql", Lags, Hidden, Behind)]
+    [TestCase("mysql", Hidden, CaughtUp, Unknown)]
+    [TestCase("mariadb", Lags, CaughtUp, "")]
+    [TestCase("mariadb", Lags, Hidden, Unknown)]
+    [TestCase("mariadb", Lags, Lags, Behind)]
+    public void of_two_replicas_the_successor_counts(string agent, ReplicaState b, ReplicaState c, string ids) =>
+        Assert.That(Check(OnThree($"heartbeat:{agent}", ""), new() { Shown = [b, c] }), Is.EqualTo(ids));
+
+    [Test]
+    public void without_sqlcmd_its_package_is_named()
+    {
+        var evidence = new ReplicaEvidence(
+            PortsOf(new()), Database("mssql:agv2", "master-db=10"), "a", Parameters.Defaults, s_now);
+
+        Assert.That(evidence.Check().Single().Remedy, Does.Contain("dnf install mssql-tools18"));
+    }
+
+    [Test]
+    public void a_node_of_the_same_site_is_no_replica_of_hana()
+    {
+        var view = OnThree("suse:SAPHanaController", "hana_rh1_site=A").With("a", InSite("A")).With("c", InSite("B"));
+        static Func<NodeView, NodeView> InSite(string site) => node => node.Publishing(("hana_rh1_site", site));
+        string With(string report) => Check(
+            view, new("SID=RH1") { Properties = $"hana_rh1_site_srHook_A=PRIM,hana_rh1_site_srHook_B={report}" });
+
+        Assert.That((With("SOK"), With("SFAIL")), Is.EqualTo(("", Behind)));
     }
 
     [TestCase("hana_rh1_site_srHook_B=SOK", "hana_rh1_sync_state=SFAIL", "")]
@@ -67,6 +109,9 @@ public sealed class ReplicaEvidenceTests
     [TestCase("hana_rh1_site_srHook_B=SWAIT", "hana_rh1_sync_state=SOK", "")]
     [TestCase("hana_rh1_site_srHook_B=SWAIT", "master-db=100", Behind)]
     [TestCase("hana_rh1_site_srPoll_B=SOK", "", "")]
+    [TestCase("hana_rh1_glob_srHook=SOK", "master-db=80", "")]
+    [TestCase("hana_rh1_glob_srHook=SFAIL,hana_rh1_glob_sync_state=SOK", "master-db=100", Behind)]
+    [TestCase("hana_rh1_glob_sync_state=SOK", "", "")]
     [TestCase("hana_rh1_site_srPoll_A=SOK", "", Behind)]
     [TestCase("", "master-db=100", "")]
     public void what_hana_has_reported_last_counts(string properties, string attributes, string ids) => Assert.That(
@@ -218,10 +263,27 @@ public sealed class ReplicaEvidenceTests
 
     private static string Check(ClusterView view, Sources sources, string node = "a", string? gateCommand = null)
     {
-        var story = new Story();
-        var ports = SimPorts.Of(story.World, story.A) with { Forecast = sources };
         var policy = Parameters.Defaults with { GateCommand = gateCommand };
-        return string.Join(' ', new ReplicaEvidence(ports, view, node, policy, s_now).Check().Select(one => one.Id));
+        return IdsOf(new ReplicaEvidence(PortsOf(sources), view, node, policy, s_now).Check());
+    }
+
+    private static string IdsOf(IEnumerable<Issue> issues) => string.Join(' ', issues.Select(issue => issue.Id));
+
+    private static NodePorts PortsOf(Sources sources)
+    {
+        var story = new Story();
+        return SimPorts.Of(story.World, story.A) with { Forecast = sources };
+    }
+
+    // Both replicas have these attributes.
+    private static ClusterView OnThree(string agent, string attributes)
+    {
+        var view = Database(agent, attributes);
+        return view with
+        {
+            Nodes = [.. view.Nodes, view.Nodes[1] with { Name = "c" }],
+            Resources = [.. view.Resources, view.Resources[1] with { Nodes = ["c"] }],
+        };
     }
 
     private static ClusterView Database(string agent, string attributes)
@@ -240,8 +302,14 @@ public sealed class ReplicaEvidenceTests
 
     private sealed class Sources(string parameters = "") : ForwardingForecast(null!), IReplicas
     {
-        /// <summary>Null if the tool fails.</summary>
-        public string[]? CaughtUp { get; init; }
+        private static readonly ToolFailedException s_failure = new("the tool", null, IReplicas.CannotBeStarted);
+
+        /// <summary>Null if the tool fails, as for the next two.</summary>
+        public ReplicaState[]? Shown { get; init; }
+
+        public string? Standbys { get; init; }
+
+        public DrbdResource[]? Drbd { get; init; }
 
         public string Properties { get; init; } = "";
 
@@ -256,8 +324,15 @@ public sealed class ReplicaEvidenceTests
 
         public DateTimeOffset? ReadStart(string resource, string node) => s_now.AddSeconds(-SecondsSinceStart);
 
-        public IReadOnlyList<string> Ask(ReplicaTool tool, string resource, IReadOnlyList<NodeView> replicas) =>
-            CaughtUp ?? throw new ToolFailedException("the tool", 1, "it fails");
+        public IReadOnlyList<ReplicaState> Ask(ReplicaTool tool, string resource, IReadOnlyList<NodeView> replicas) =>
+            Shown ?? throw s_failure;
+
+        public CommitRule ReadCommitRule(ReplicaTool tool, string resource, bool isPrimary) =>
+            Standbys is null ? throw s_failure : CommitRule.OfPostgresql(Standbys);
+
+        public IReadOnlyList<DrbdResource> ReadDrbd() => Drbd ?? throw s_failure;
+
+        public override Forecast Drain(string node) => Forecast.OfDrain(node, [], [new("promote", "db", "b")]);
 
         public bool IsCalledBy(string program, string hook) => hook == program;
     }

@@ -10,13 +10,16 @@ internal sealed partial class SimPorts : IReplicas
     DateTimeOffset? IReplicas.ReadStart(string resource, string name) =>
         throw new NotSupportedException("no simulated cluster runs SAP");
 
-    IReadOnlyList<string> IReplicas.Ask(ReplicaTool tool, string resource, IReadOnlyList<NodeView> replicas) =>
-        Call<IReadOnlyList<string>>("Replicas.Ask", () =>
+    IReadOnlyList<ReplicaState> IReplicas.Ask(ReplicaTool tool, string resource, IReadOnlyList<NodeView> replicas) =>
+        Call<IReadOnlyList<ReplicaState>>("Replicas.Ask", () =>
         [
             .. replicas.Select(replica => world[replica.Name])
-                .Where(world.Cluster.Resources.Follows)
-                .Select(other => other.Name),
+                .Select(other => world.Cluster.Resources.Follows(other) ? ReplicaState.CaughtUp : ReplicaState.Behind),
         ]);
+
+    CommitRule IReplicas.ReadCommitRule(ReplicaTool tool, string resource, bool isPrimary) => CommitRule.None;
+
+    IReadOnlyList<DrbdResource> IReplicas.ReadDrbd() => [];
 
     bool IReplicas.IsCalledBy(string program, string hook) => hook == program;
 }

@@ -43,8 +43,12 @@ public sealed partial class PlantedMistakeTests
 
         public DateTimeOffset? ReadStart(string resource, string node) => null;
 
-        public IReadOnlyList<string> Ask(ReplicaTool tool, string resource, IReadOnlyList<NodeView> replicas) =>
-            [.. replicas.Select(replica => replica.Name)];
+        public IReadOnlyList<ReplicaState> Ask(ReplicaTool tool, string resource, IReadOnlyList<NodeView> replicas) =>
+            [.. replicas.Select(_ => ReplicaState.CaughtUp)];
+
+        public CommitRule ReadCommitRule(ReplicaTool tool, string resource, bool isPrimary) => CommitRule.None;
+
+        public IReadOnlyList<DrbdResource> ReadDrbd() => [];
 
         public bool IsCalledBy(string program, string hook) => false;
     }

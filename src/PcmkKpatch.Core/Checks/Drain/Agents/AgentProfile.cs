@@ -7,6 +7,7 @@ namespace PcmkKpatch.Core.Checks;
 public class AgentProfile
 {
     private static readonly AgentProfile s_unknown = new();
+    private static readonly AgentProfile s_store = new StoreProfile();
 
     private static readonly Dictionary<string, AgentProfile> s_byName = new AgentProfile[]
     {
@@ -31,10 +32,19 @@ public class AgentProfile
     /// <summary>A replica that was stopped keeps its promotion score, until the next monitor of the primary.</summary>
     public virtual bool KeepsOldScore => false;
 
+    /// <summary>What follows if a replica stays stopped for long. Null if it is only the lack of a replica.</summary>
+    internal virtual string? CostOfAbsence => null;
+
     internal bool IsKnown => Names.Length > 0;
+
+    /// <summary>As a plain clone, it may replicate data by itself.</summary>
+    internal virtual bool IsStore => Tool is not null;
 
     /// <summary>Knows how far the replicas are now. Null if there is none.</summary>
     internal virtual ReplicaTool? Tool => null;
+
+    /// <summary>The package of that tool, if the database does not bring it along.</summary>
+    internal virtual string? PackageOfTool => null;
 
     /// <summary>Shows the replication to you.</summary>
     internal virtual string Command => "crm_mon -1A";
@@ -42,12 +52,19 @@ public class AgentProfile
     /// <summary>Each is a provider and a type.</summary>
     private protected virtual string[] Names => [];
 
-    // Pacemaker 2.0 writes two colons before the provider.
-    public static AgentProfile Of(ResourceView resource) =>
-        s_byName.GetValueOrDefault(string.Join(':', resource.Agent.Split(':').TakeLast(2)), s_unknown);
+    public static AgentProfile Of(ResourceView resource)
+    {
+        // Pacemaker 2.0 writes two colons before the provider.
+        var parts = resource.Agent.Split(':');
+        return s_byName.GetValueOrDefault(string.Join(':', parts.TakeLast(2)))
+            ?? (StoreProfile.IsNamed(parts[^1]) ? s_store : s_unknown);
+    }
 
     /// <summary>A new primary only gets its score after the old one has stopped, however well it replicates.</summary>
-    public virtual bool ElectsLate(ResourceView primary, ClusterView view) => false;
+    public bool ElectsLate(ResourceView primary, ClusterView view) => FindCandidates(primary, view).Count > 0;
+
+    /// <summary>The nodes among which the agent elects then. Empty if it gives its scores beforehand.</summary>
+    public virtual IReadOnlyList<string> FindCandidates(ResourceView primary, ClusterView view) => [];
 
     /// <summary>
     /// Why the old primary cannot return at once, without your help, as a replica of a changed node. Null if it can.
@@ -69,6 +86,16 @@ public class AgentProfile
     /// <summary>What the agent publishes in the CIB. That is as old as its last monitor.</summary>
     internal virtual ReplicaState Read(Replica replica) => ReplicaState.Unknown;
 
+    /// <summary>False if the instance has no copy of its own, because it shares the data of the primary.</summary>
+    internal virtual bool HasOwnCopy(Replica replica) => true;
+
+    /// <summary>Which replicas each commit needs. It throws if the tool does not say.</summary>
+    /// <param name="instances">All active ones, with the primary.</param>
+    internal virtual CommitRule ReadCommitRule(List<Replica> instances) => CommitRule.None;
+
+    /// <summary>The replica can confirm commits, as far as its agent says.</summary>
+    internal virtual bool IsConnected(Replica replica) => Read(replica) != ReplicaState.Behind;
+
     /// <summary>The node has no promoted instance, but the primary needs the one that it has.</summary>
     /// <param name="node">The node.</param>
     /// <param name="instances">All active instances.</param>
@@ -80,6 +107,35 @@ public class AgentProfile
 
     private protected static ReplicaState CaughtUpIf(bool hasData) =>
         hasData ? ReplicaState.CaughtUp : ReplicaState.Behind;
+
+    private protected static IReadOnlyList<string> FindUnpromoted(ResourceView primary, ClusterView view) =>
+    [
+        .. view.Resources.Where(one => one is { Active: true, Failed: false, Role: "Unpromoted" })
+            .Where(one => one.Id == primary.Id).SelectMany(one => one.Nodes),
+    ];
+
+    // Only a node that runs an instance can ask.
+    private protected CommitRule AskForCommitRule(List<Replica> instances) =>
+        instances.Find(one => one.Node.Name == one.View.LocalNode) is { Instance: var own, Forecast: var forecast }
+            ? forecast.Replicas.ReadCommitRule(Tool!.Value, own.Id, own.Promoted)
+            : CommitRule.None;
+
+    // A store that replicates by itself, and that we cannot ask. Its unit or its agent may come from anywhere.
+    private sealed class StoreProfile : AgentProfile
+    {
+        private static readonly string[] s_names =
+        [
+            "cassandra", "ceph", "clickhouse", "cockroach", "consul", "couchdb", "elasticsearch", "etcd", "glusterd",
+            "kafka", "mariadb", "minio", "mongod", "mongodb", "mysql", "mysqld", "opensearch", "patroni",
+            "pgautofailover", "postgresql", "rabbitmq", "redis", "repmgrd", "scylla", "valkey", "zookeeper",
+        ];
+
+        internal override bool IsStore => true;
+
+        // Such as patroni@main.service or rabbitmq-cluster, but not mysql-proxy.
+        public static bool IsNamed(string type) => type.ToLowerInvariant().Split('@', '.', '-', '_') is var words
+            && words.Intersect(s_names).Any() && !words.Intersect(["proxy", "exporter"]).Any();
+    }
 
     private sealed class NoDataProfile : AgentProfile
     {
@@ -93,18 +149,7 @@ public class AgentProfile
     }
 }
 
-/// <summary>What an agent publishes about one replica.</summary>
-public enum ReplicaState
-{
-    /// <summary>Nothing that says whether it has the data.</summary>
-    Unknown,
-
-    CaughtUp,
-
-    Behind,
-}
-
-/// <summary>An active instance of a promotable resource, on another node than the one that is drained.</summary>
+/// <summary>An active instance of a promotable resource, with its node.</summary>
 internal sealed record Replica(ResourceView Instance, NodeView Node, ClusterView View, IImpactForecast Forecast)
 {
     public int? Score => CibScore.Read(Attribute($"master-{Instance.Id}"));

@@ -1,10 +1,11 @@
 namespace PcmkKpatch.Core.Checks;
 
+/// <summary>
+/// It publishes nothing about the data. Its attribute "readable" rests on Seconds_Behind_Master, which only covers what
+/// a replica has received: check_slave().
+/// </summary>
 internal class MysqlProfile : AgentProfile
 {
-    /// <summary>A replica that is no more than this many seconds behind catches up in the promotion.</summary>
-    private const int MostSeconds = 5;
-
     public override bool PromotesStaleCopy => true;
 
     internal override ReplicaTool? Tool => ReplicaTool.Mysql;
@@ -13,16 +14,6 @@ internal class MysqlProfile : AgentProfile
         "mysql --host=REPLICA --user=USER --password --execute='show slave status\\G'";
 
     private protected override string[] Names => ["heartbeat:mysql"];
-
-    // check_slave(). A replica is readable while it lags by no more than max_slave_lag, which is an hour by default.
-    // But one that is not readable may be fine: in 4.12, a monitor only looks at it if OCF_CHECK_LEVEL is set.
-    internal override ReplicaState Read(Replica replica)
-    {
-        var isStrict = int.TryParse(replica.Parameter("max_slave_lag"), out var seconds) && seconds <= MostSeconds;
-        return isStrict && replica.Attribute(replica.Parameter("reader_attribute") ?? "readable") == "1"
-            ? ReplicaState.CaughtUp
-            : ReplicaState.Unknown;
-    }
 }
 
 internal sealed class MariadbProfile : MysqlProfile
@@ -30,9 +21,8 @@ internal sealed class MariadbProfile : MysqlProfile
     private protected override string[] Names => ["heartbeat:mariadb"];
 
     // attempt_to_set_master()
-    public override bool ElectsLate(ResourceView primary, ClusterView view) => true;
-
-    internal override ReplicaState Read(Replica replica) => ReplicaState.Unknown;
+    public override IReadOnlyList<string> FindCandidates(ResourceView primary, ClusterView view) =>
+        FindUnpromoted(primary, view);
 }
 
 internal sealed class GaleraProfile : AgentProfile
@@ -57,6 +47,8 @@ internal sealed class RedisProfile : AgentProfile
     internal override string Command => "redis-cli info replication";
 
     private protected override string[] Names => ["heartbeat:redis"];
+
+    internal override CommitRule ReadCommitRule(List<Replica> instances) => AskForCommitRule(instances);
 }
 
 internal sealed class Db2Profile : AgentProfile
@@ -72,6 +64,8 @@ internal sealed class SqlServerProfile : AgentProfile
 {
     internal override ReplicaTool? Tool => ReplicaTool.Sqlcmd;
 
+    internal override string? PackageOfTool => "mssql-tools18";
+
     private protected override string[] Names => ["mssql:ag", "mssql:agv2"];
 
     public override string? FindWhyNoReturn(
@@ -81,6 +75,20 @@ internal sealed class SqlServerProfile : AgentProfile
     // monitor() gives each replica with synchronous commit the same score, whether it has caught up or not.
     internal override ReplicaState Read(Replica replica) =>
         replica.Score > 0 ? ReplicaState.Unknown : ReplicaState.Behind;
+
+    // Without the parameter: CalculateRequiredSynchronizedSecondariesToCommit() in mssqlcommon/ag/lib.go. That also
+    // counts replicas that have failed.
+    internal override CommitRule ReadCommitRule(List<Replica> instances)
+    {
+        var any = instances[0];
+        var set = any.Parameter("required_synchronized_secondaries_to_commit")
+            ?? any.Parameter("required_copies_to_commit");
+        if (int.TryParse(set, out var required) && required >= 0)
+            return CommitRule.OfAny(required);
+        var failed = any.View.Resources.Count(one => one.Id == any.Instance.Id && !one.Active && one.FailCount > 0);
+        var synchronous = instances.Count(one => one.Instance.Promoted || IsConnected(one)) + failed;
+        return CommitRule.OfAny(synchronous > 2 ? synchronous / 2 : 0);
+    }
 }
 
 /// <summary>The source is scripts/drbd.ocf of github.com/LINBIT/drbd-utils.</summary>

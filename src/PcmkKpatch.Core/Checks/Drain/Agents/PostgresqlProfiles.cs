@@ -19,12 +19,11 @@ internal sealed class PgsqlProfile : PostgresqlProfile
         hook is not null && forecast.Replicas.IsCalledBy(Catalogue.PgsqlHook, hook);
 
     // control_slave_status() gives an asynchronous replica no score if there are more than two nodes.
-    public override bool ElectsLate(ResourceView primary, ClusterView view)
+    public override IReadOnlyList<string> FindCandidates(ResourceView primary, ClusterView view)
     {
-        var instances = view.Resources.Where(instance => instance.Id == primary.Id).ToList();
-        var states = instances.Where(instance => instance.Role == "Unpromoted").SelectMany(instance => instance.Nodes)
-            .Select(node => view.Node(node)?[$"{primary.Id}-data-status"]).ToList();
-        return instances.Count > 2 && states.Contains(Asynchronous) && !states.Contains(Synchronous);
+        var byStatus = FindUnpromoted(primary, view).ToLookup(node => view.Node(node)?[$"{primary.Id}-data-status"]);
+        var isLate = view.Resources.Count(one => one.Id == primary.Id) > 2 && !byStatus.Contains(Synchronous);
+        return isLate ? [.. byStatus[Asynchronous]] : [];
     }
 
     public override string? FindWhyNoReturn(
@@ -33,13 +32,26 @@ internal sealed class PgsqlProfile : PostgresqlProfile
 
     // control_slave_status(). With rep_mode=sync, only the synchronous replica is ever promoted.
     internal override ReplicaState Read(Replica replica) =>
-        replica.Attribute($"{replica.Instance.Id}-data-status") switch
+        ReadStatus(replica) switch
         {
             null => ReplicaState.Unknown,
             Synchronous => ReplicaState.CaughtUp,
             Asynchronous => CaughtUpIf(replica.Parameter("rep_mode") != "sync"),
             _ => ReplicaState.Behind,
         };
+
+    // With rep_mode=sync, the agent changes the setting when a replica stops. Otherwise the setting is yours, and the
+    // status of a replica shows whether it names that one.
+    internal override CommitRule ReadCommitRule(List<Replica> instances) =>
+        instances.Exists(one => IsConnected(one) && ReadStatus(one) != Asynchronous)
+        && instances[0].Parameter("rep_mode") != "sync"
+            ? AskForCommitRule(instances)
+            : CommitRule.None;
+
+    internal override bool IsConnected(Replica replica) =>
+        ReadStatus(replica)?.StartsWith("STREAMING|", StringComparison.Ordinal) == true;
+
+    private static string? ReadStatus(Replica replica) => replica.Attribute($"{replica.Instance.Id}-data-status");
 }
 
 /// <summary>The source is _check_locations() in script/pgsqlms of github.com/ClusterLabs/PAF.</summary>
@@ -51,12 +63,10 @@ internal sealed class PafProfile : PostgresqlProfile
 
     private protected override string[] Names => ["heartbeat:pgsqlms"];
 
-    // Without maxlag, each replica that is connected has a score, however far behind it is.
-    internal override ReplicaState Read(Replica replica)
-    {
-        if (replica.Score is not > 0)
-            return ReplicaState.Behind;
-        var hasLimit = long.TryParse(replica.Parameter("maxlag"), out var bytes) && bytes > 0;
-        return hasLimit ? ReplicaState.CaughtUp : ReplicaState.Unknown;
-    }
+    // Each replica that is connected has a score. Even with maxlag, it may lack the last commits.
+    internal override ReplicaState Read(Replica replica) =>
+        replica.Score > 0 ? ReplicaState.Unknown : ReplicaState.Behind;
+
+    // PAF never changes synchronous_standby_names.
+    internal override CommitRule ReadCommitRule(List<Replica> instances) => AskForCommitRule(instances);
 }
