@@ -26,6 +26,8 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
 
     public bool WasDegraded => FailedAction.Exists;
 
+    public BanNote? BanNote { get => BanNoteFile.Read(); set => BanNoteFile.Write(value); }
+
     private static string ByHand => $"{Caller.Name}{WorkerUnit.ByHand}";
 
     public StoredCib ReadCib() => CibOnDisk.Read();
@@ -50,9 +52,10 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
 
     public void ForgetPackageQuery() => File.Delete(Paths.Package);
 
-    // Since Pacemaker 2.1.7, this is a time, or 0.
-    public bool IsOffline(string other) => Fact.IsTrue(() =>
-        CibAdmin.Has($"/cib/status/node_state[@uname=\"{other}\" and (@crmd='offline' or @crmd='0')]", s_deadline));
+    public RunTraces? ReadTraces(string? holder) =>
+        Fact.Try(() => Bans.ReadTraces(host.Node, holder, s_deadline)).OrNull();
+
+    public void Lift(IReadOnlyList<Ban> bans) => Bans.Lift(bans, s_deadline);
 
     public IReadOnlyDictionary<string, string> ReadTrialMessages() =>
         Fact.Try(() => NodeAttributes.Read(AttributeNames.Trial, s_deadline)).OrNull()

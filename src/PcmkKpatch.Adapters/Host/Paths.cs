@@ -92,6 +92,9 @@ internal static class Paths
     /// <summary>The agent has answered 190, or will. It cleans that up when the problem is over.</summary>
     public const string Degraded = Runtime + "/degraded";
 
+    /// <summary>A run of another node may have left a ban on this one, so the next monitor asks.</summary>
+    public const string Bans = Runtime + "/bans";
+
     /// <summary>The lasting problems that were announced, so that each is announced only once.</summary>
     public const string Announced = Runtime + "/announced";
 

@@ -53,7 +53,7 @@ internal sealed record CrmMon
         string[] arguments = ["-1", "--output-as=xml", "--inactive"];
         var answer = Tool.TryRun(Name, arguments);
         if (answer.ExitCode == 0)
-            return Parse(answer.OpenOutput());
+            return Parse(answer.OpenOutput(), Bans.LeaveOut);
         var failure = Tool.Failed(Name, arguments, XmlText.WithErrors(answer));
         throw answer.ExitCode == Disconnected || failure.Reason.Contains(NotAvailable, StringComparison.Ordinal)
             ? NotRunning(Name)
@@ -65,11 +65,20 @@ internal sealed record CrmMon
         new(tool, null, "the cluster is not running on this node. Start it: pcs cluster start");
 
     /// <exception cref="ToolFailedException">The output is malformed or incomplete.</exception>
-    public static CrmMon Parse(TextReader xml)
+    public static CrmMon Parse(TextReader xml) => Parse(xml, failures => failures);
+
+    private static CrmMon Parse(TextReader xml, Func<IReadOnlyList<FailCount>, IReadOnlyList<FailCount>> findReal)
     {
         var parser = new Parser();
         XmlText.ForEachElement(Name, xml, parser.Visit);
-        return parser.Result();
+        var mon = parser.Result();
+        var failures = findReal(mon.Failures);
+        var counts = failures.ToLookup(failure => failure.Resource, FailCounts.Failures);
+        return mon with
+        {
+            Failures = failures,
+            Resources = [.. mon.Resources.Select(resource => resource with { FailCount = counts[resource.Id].Sum() })],
+        };
     }
 
     private static bool? ReadBool(string? value) => value switch

@@ -13,7 +13,6 @@ internal sealed class MonitoredOperations
 
     private readonly HashSet<string> _monitoredWhilePromoted = [];
     private readonly Dictionary<(string Resource, string Node), TimeSpan> _intervals = [];
-    private readonly Dictionary<string, int> _totals = [];
     private (string Resource, string Node) _place = ("", "");
 
     public List<FailCount> Failures { get; } = [];
@@ -32,7 +31,6 @@ internal sealed class MonitoredOperations
     public ResourceView Complete(ResourceView resource) => resource with
     {
         HasPromotedMonitor = _monitoredWhilePromoted.Contains(resource.Id),
-        FailCount = _totals.GetValueOrDefault(resource.Id),
         MonitorInterval = resource.Nodes is [var node, ..] && _intervals.TryGetValue((resource.Id, node), out var time)
             ? time
             : null,
@@ -44,7 +42,6 @@ internal sealed class MonitoredOperations
         if (element.GetAttribute("fail-count") is not { } count)
             return;
         var failure = FailCounts.Of(_place.Resource, _place.Node, count, element.Required(Name, "migration-threshold"));
-        _totals[failure.Resource] = _totals.GetValueOrDefault(failure.Resource) + FailCounts.Failures(failure);
         if (failure.Count > 0)
             Failures.Add(failure);
     }
@@ -70,7 +67,7 @@ internal static class FailCounts
     private const int Infinity = 1_000_000;
 
     public static IReadOnlyList<FailCount> Ask() =>
-        Read(Tool.Run(Name, ["-1", "--output-as=xml", "--exclude=all", "--include=failcounts"]));
+        Bans.LeaveOut(Read(Tool.Run(Name, ["-1", "--output-as=xml", "--exclude=all", "--include=failcounts"])));
 
     /// <exception cref="ToolFailedException">The output is malformed or incomplete.</exception>
     public static IReadOnlyList<FailCount> Read(string xml)

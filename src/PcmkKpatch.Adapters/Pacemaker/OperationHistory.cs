@@ -34,21 +34,6 @@ internal static class OperationHistory
     }
 
     /// <summary>
-    /// The resources that were stopped or demoted, and not started or promoted anywhere since: where, and when.
-    /// </summary>
-    public static IReadOnlyList<(string Resource, string Node, DateTimeOffset At)> ReadLastStops(TextReader cib)
-    {
-        var all = ReadAll(cib);
-        var starts = all.Where(operation => operation.Name is Start or Promote).ToLookup(start => start.Resource);
-        return
-        [
-            .. all.Where(operation => operation.Name is Stop or Demote)
-                .Where(stop => starts[stop.Resource].All(start => start.Began < stop.Began))
-                .Select(stop => (stop.Resource, stop.Node, stop.Began)),
-        ];
-    }
-
-    /// <summary>
     /// When the resource had started on that node. After a cleanup, only the time of the probe is left, which is later.
     /// </summary>
     public static DateTimeOffset? ReadStart(TextReader cib, string resource, string node) => ReadAll(cib)

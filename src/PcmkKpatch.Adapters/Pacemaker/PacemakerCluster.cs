@@ -293,6 +293,12 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
     public ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>
         Returns.Read(node, attributes);
 
+    public Outlook Outlook(string node)
+    {
+        using var simulation = new Simulation(CibAdmin.Query);
+        return simulation.Outlook(node);
+    }
+
     public IReadOnlyList<MoveConstraint> MoveConstraints() => _cib.Value.GetMoveConstraints();
 
     public MoveTimes MoveTimes(string node) => Core.Cluster.MoveTimes.Of(Drain(node), _cib.Value.GetTimeout);

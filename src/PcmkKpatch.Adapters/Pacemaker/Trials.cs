@@ -5,9 +5,6 @@ namespace PcmkKpatch.Pacemaker;
 /// <summary>The trial under load: its messages in a private attribute, and this node's notes in a file.</summary>
 internal sealed class Trials : ITrials
 {
-    // No agent has an operation of this name.
-    private const string Own = "kpatch";
-
     public IReadOnlyList<NodeHistory> ReadHistories() =>
         [.. CibAdmin.QueryOurs().Histories.Select(NodeHistory.Parse).OfType<NodeHistory>()];
 
@@ -39,14 +36,7 @@ internal sealed class Trials : ITrials
     public bool? Monitor(ResourceView resource, TimeSpan limit) =>
         Fact.Try(() => MonitorByHand.Run(resource, limit)).IsKnown(out var runs, out _) ? runs : null;
 
-    // The scheduler adds up all attributes of this form, whatever their operation: pe_get_failcount() in
-    // lib/pengine/failcounts.c. They are no setting, and are gone when their node leaves the cluster.
-    public void KeepAway(IReadOnlyList<string> resources, IReadOnlyList<string> nodes)
-    {
-        CibWriter.RequireMembership();
-        foreach (var (resource, node) in resources.SelectMany(_ => nodes, (resource, node) => (resource, node)))
-            Tool.Run("attrd_updater", [$"--node={node}", $"--name=fail-count-{resource}#{Own}_0", "--update=INFINITY"]);
-    }
+    public void KeepAway(IReadOnlyList<Ban> bans) => Bans.Set(bans);
 
-    public void EndKeepAway() => CibWriter.DeleteHistory("--cleanup", $"--operation={Own}", "--interval=0");
+    public void EndKeepAway() => Bans.Lift(Bans.Read());
 }

@@ -8,6 +8,17 @@ public static partial class Catalogue
 
     private const string StopBeforeUpgrade = "Before you upgrade Pacemaker on a node, run there: " + StopAndReturn;
 
+    // Services that cannot run
+
+    public static readonly IssueKind ClusterOutage = new("cluster.outage", "{outage}", "{remedy}")
+    { Severity = Severity.Warning };
+
+    public static readonly IssueKind ClusterBanned = new(
+        "cluster.banned",
+        "a run has left fail counts that keep {bans}",
+        "the agent deletes them within two minutes, if it is started on that node. To delete them now")
+    { Command = "{command}", Severity = Severity.Warning };
+
     // The other nodes
 
     public static readonly IssueKind FleetAway = new(

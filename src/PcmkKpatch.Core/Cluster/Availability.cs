@@ -8,10 +8,20 @@ public sealed record Outage(string Service, bool IsOfPrimary = false)
     /// <summary>Stands for every resource in allow_stranded.</summary>
     public const string Everything = "*";
 
+    private const int MostNamed = 8;
+
+    /// <summary>The service without an instance number.</summary>
+    public string Resource => Service.Split(':')[0];
+
+    /// <summary>For example "db, web are down".</summary>
+    public static string Describe(IReadOnlyList<Outage> down) =>
+        $"{string.Join(", ", down.Take(MostNamed))}{(down.Count > MostNamed ? " …" : "")} "
+        + (down.Count == 1 ? "is down" : "are down");
+
     /// <summary>The parameter allow_stranded names this service.</summary>
     /// <param name="mayStop">What <see cref="ResourceNames.Resolve"/> made of it.</param>
     public bool IsAllowedBy(IReadOnlyCollection<string> mayStop) =>
-        mayStop.Contains(Everything) || mayStop.Contains(Service) || mayStop.Contains(Service.Split(':')[0]);
+        mayStop.Contains(Everything) || mayStop.Contains(Service) || mayStop.Contains(Resource);
 
     public override string ToString() => IsOfPrimary ? $"{Service} (as promoted)" : Service;
 }
@@ -60,6 +70,14 @@ public sealed class Availability
         var all = _parts.Values.Select(part => new Outage(part.Service))
             .Concat(mayHavePrimary.Select(service => new Outage(service, IsOfPrimary: true)));
         return Select(all.Distinct().Except(FindUp()), mayStop);
+    }
+
+    /// <summary>The outages that end with this plan, or with a promotion that has begun.</summary>
+    public IReadOnlyList<Outage> FindComing(IReadOnlyList<PlannedAction> plan)
+    {
+        var begun = _view.Resources.Where(resource => resource.Role == "Promoting").SelectMany(
+            one => one.Nodes, (one, node) => new PlannedAction("promote", one.UniqueInstance ?? one.Id, node));
+        return After(plan.Concat(begun)).FindUp();
     }
 
     /// <summary>The services that are up now, but would not be after this drain or loss of a node.</summary>

@@ -37,7 +37,7 @@ public sealed record ClusterView
     /// <summary>Every resource instance.</summary>
     public required IReadOnlyList<ResourceView> Resources { get; init; }
 
-    /// <summary>The failures that the cluster counts.</summary>
+    /// <summary>The failures that the cluster counts. A <see cref="Ban"/> is none.</summary>
     public IReadOnlyList<FailCount> Failures { get; init; } = [];
 
     /// <summary>This node; null if the cluster does not know it.</summary>

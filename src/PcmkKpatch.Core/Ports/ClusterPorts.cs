@@ -99,6 +99,10 @@ public interface IImpactForecast
     /// </param>
     ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes);
 
+    /// <summary>Reads the CIB again, and asks the scheduler. So only call it if a service is down.</summary>
+    /// <param name="node">This node.</param>
+    Outlook Outlook(string node);
+
     /// <summary>How this agent, and what it depends on, is configured in the CIB.</summary>
     ClusterConfig Config();
 

@@ -27,8 +27,8 @@ public interface ITrials
     /// <returns>Whether the resource runs. Null if that is not certain.</returns>
     bool? Monitor(ResourceView resource, TimeSpan limit);
 
-    /// <summary>Pacemaker does not run these resources on these nodes, as if they had failed there too often.</summary>
-    void KeepAway(IReadOnlyList<string> resources, IReadOnlyList<string> nodes);
+    /// <summary>Pacemaker does not run each resource on its node, as if they had failed there too often.</summary>
+    void KeepAway(IReadOnlyList<Ban> bans);
 
     /// <summary>Ends that for all resources and nodes. Their real failures stay.</summary>
     void EndKeepAway();

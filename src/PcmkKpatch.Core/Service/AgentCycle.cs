@@ -19,6 +19,8 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
     public bool IsParked => node.IsWorkerRunning
         && NodeState.Parse(node.ReadRequiredAction() ?? "").RunPhase == Phase.Parked;
 
+    private BanWatch Bans => new(node, publisher);
+
     /// <summary>Starts the worker even if no patch is due: it cleans up whatever was left behind before.</summary>
     /// <param name="isByHand">You have typed debug-start.</param>
     public void Start(bool isByHand)
@@ -74,6 +76,8 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
             publisher.NoteRestart();
         var workerRuns = node.IsWorkerRunning;
         var cib = node.ReadCib();
+        // This comes first, because services may be down until then.
+        var isHolderOffline = Bans.LiftLeft(cib.Token);
         // Reading the rehearsals costs more than the rest of the monitor, so do it only if one was requested.
         var rehearsals = workerRuns || cib.Rehearsal is null ? null : node.ReadRehearsals();
         var (kernel, due) = node.ReadDue(policy);
@@ -82,7 +86,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
         if (!workerRuns)
             Publish(seen);
         StartSelfCheckIfDue(cib.Token);
-        ReportOtherRun(cib.Token, policy);
+        ReportOtherRun(cib.Token, policy, isHolderOffline);
         // A worker that hangs cannot report it. Its node may be in standby, and all other nodes wait for it.
         if (workerRuns && node.FindStuckWorker() is { } stuck)
         {
@@ -128,24 +132,28 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
 
     // A node that hangs in its run, or does not return from its reboot, cannot report it. Neither can one that has
     // crashed, and it may never come back.
-    private void ReportOtherRun(Token? token, Policy policy)
+    private void ReportOtherRun(Token? token, Policy policy, bool isHolderOffline)
     {
         if (token is not { State: TokenState.Held } || token.Node == node.Host.Node)
             return;
-        void Report(Issue issue, string name) =>
-            node.Announce(new(Event.ActionRequired, token.Node, issue.ToString()) { RememberedAs = name }, policy);
         if (!policy.IsOverdue(token, node.Now))
         {
-            if (!token.IsReboot && node.IsOffline(token.Node))
-                Report(Catalogue.TokenDown.With(token.Node, token.Since), "lost-run");
+            if (isHolderOffline)
+                node.Announce(DescribeLostRun(token), policy);
             return;
         }
 
         // The worker reports that only while it waits for the token. It may wait for you instead, or hang.
         var overdue = TokenChecks.DescribeOverdue(token);
         if (node.ReadRequiredAction()?.StartsWith(overdue.ToString(), StringComparison.Ordinal) != true)
-            Report(overdue, "overdue-run");
+            node.Announce(Describe(token, overdue, "overdue-run"), policy);
     }
+
+    internal static Notice DescribeLostRun(Token token) =>
+        Describe(token, Catalogue.TokenDown.With(token.Node, token.Since), "lost-run");
+
+    private static Notice Describe(Token token, Issue issue, string name) =>
+        new(Event.ActionRequired, token.Node, issue.ToString()) { RememberedAs = name };
 
     // "check" shows its findings. With reboot=yes, the monitor learns from it that a reboot is due. It also keeps
     // quarantined patches from being loaded at boot.

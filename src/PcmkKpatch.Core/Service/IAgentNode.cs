@@ -30,6 +30,9 @@ public interface IAgentNode
     /// <summary>The agent has answered "degraded", and that was not cleaned up yet.</summary>
     bool WasDegraded { get; }
 
+    /// <summary>It lasts until the next boot. Null if there is no reason to ask for bans. Does not throw.</summary>
+    BanNote? BanNote { get; set; }
+
     /// <summary>Does not throw.</summary>
     StoredCib ReadCib();
 
@@ -47,8 +50,11 @@ public interface IAgentNode
 
     void ForgetPackageQuery();
 
-    /// <summary>Starts a tool. False if it does not answer soon.</summary>
-    bool IsOffline(string other);
+    /// <summary>Starts one tool. Null if it does not answer soon.</summary>
+    /// <param name="holder">The other node that has the token, or null.</param>
+    RunTraces? ReadTraces(string? holder);
+
+    void Lift(IReadOnlyList<Ban> bans);
 
     /// <summary>Starts a tool. Empty if it does not answer soon.</summary>
     IReadOnlyDictionary<string, string> ReadTrialMessages();

@@ -13,6 +13,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
     private readonly WorkerNotices _notices = new(ports, worker, times);
     private readonly WorkerPublishing _publishing = new(ports, worker);
     private readonly QuorumWatch _quorum = new(ports, worker.Process);
+    private readonly OutageWatch _outages = new(ports, worker.Process, worker.Notifier.Sent);
     private StoredCib? _cibBeforeStep;
     private long _lastStart;
     private int _failures;
@@ -126,6 +127,8 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         var notices = _notices.Report(step);
         _publishing.Publish(step);
         _notices.Notify(notices);
+        if (_outages.Find(step, _cibBeforeStep?.Token) is { } outage)
+            _notices.Announce(outage);
         // It would run the next patch with the old program. The agent starts the next worker.
         if (step.Run is { Phase: Phase.Acquire } && _process.IsReplaced)
         {

@@ -386,6 +386,8 @@ public sealed class PreflightTests
         public IReadOnlyList<StorageResource> StorageResources() =>
             Answer<IReadOnlyList<StorageResource>>(nameof(StorageResources), []);
 
+        public Outlook Outlook(string node) => new([], []);
+
         public IReadOnlyList<FailCount> FailCounts() => Answer(nameof(FailCounts), Failed);
 
         public IReadOnlyList<LastFailure> LastFailures() => [];

@@ -334,6 +334,7 @@ internal sealed class SimAdmin(World world)
             }
 
             ChangeToken(node.Partition, plan.Next);
+            world.Cluster.LiftAllBans(node);
             return;
         }
     }

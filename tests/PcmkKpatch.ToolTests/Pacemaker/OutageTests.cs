@@ -75,6 +75,85 @@ internal sealed class OutageTests
         Assert.That(forecast.Return("n1", s_none).WithStandby, Has.Count.GreaterThan(first.WithStandby.Count));
     });
 
+    [TestCase("INFINITY", null, 0)]
+    [TestCase("INFINITY", "2", 2)]
+    [TestCase("INFINITY", "INFINITY", CibScore.Infinity)]
+    [TestCase(null, "INFINITY", CibScore.Infinity)]
+    public void our_fail_count_is_no_failure(string? ours, string? real, int count) => Here("forecast", cib =>
+    {
+        cib.Publish("n1", (new Ban("pinned", "n1").Attribute, ours), ("fail-count-pinned#monitor_10000", real));
+        using var forecast = new PacemakerForecast();
+        int[] expected = count == 0 ? [] : [count];
+
+        Assert.That(View("n1").Failures.Select(failure => failure.Count), Is.EqualTo(expected));
+        Assert.That(forecast.FailCounts().Select(failure => failure.Count), Is.EqualTo(expected));
+        Assert.That(View("n1").Resources.Any(resource => resource.FailCount > 0), Is.EqualTo(count > 0));
+        Assert.That(Bans.Read(), Is.EqualTo(ours is null ? [] : (Ban[])[new("pinned", "n1")]));
+    });
+
+    // The scheduler really stops these services. None of them is an outage, but one that is banned everywhere is.
+    [TestCase("disk", "Stopped", "", "address")]
+    [TestCase("db-clone", "Unpromoted", "", "db")]
+    [TestCase("db-clone", "Unpromoted", "colocation rsc='web' with-rsc='db-clone' with-rsc-role='Master'", "db web")]
+    [TestCase("db-clone", "Unpromoted", "order first='db-clone' first-action='promote' then='vm' then-action='start'",
+        "db vm")]
+    [TestCase("web", "Stopped", "order first='web' then='stack' symmetrical='true'", "address disk")]
+    [TestCase("web", "Stopped", "colocation rsc='db-clone' rsc-role='Master' with-rsc='web'", "db")]
+    [TestCase("web", "Stopped", "colocation: web vm stack", "address disk vm")]
+    [TestCase("vm", "Stopped", "colocation: web | vm | stack", "web")]
+    [TestCase("vm", "Stopped", "order: web | vm | stack", "address disk")]
+    [TestCase("web", "Started", "ticket rsc='stack' ticket='site'", "address disk")]
+    public void what_you_have_stopped_is_no_outage_nor_what_depends_on_it(
+        string id, string role, string constraint, string down) => Here("forecast", cib =>
+    {
+        var document = cib.Xml;
+        document.Descendants().First(one => (string?)one.Attribute("id") == id).AddFirst(XElement.Parse(
+            $"<meta_attributes id='m'><nvpair id='role' name='target-role' value='{role}'/></meta_attributes>"));
+        document.Save(cib.Path);
+        if (constraint.Length > 0)
+            cib.Add("configuration/constraints", ToConstraint(constraint));
+        cib.Add("configuration/constraints", "<rsc_location id='ban' rsc='pinned' node='n1' score='-INFINITY'/>");
+        Simulate(cib);
+
+        var outages = OutageQuery.ReadAll(View("n1"), Parameters.Defaults);
+
+        var all = Availability.Of(outages.View).FindDown(["pinned"]).Select(outage => outage.Service);
+        Assert.That(all, Is.EquivalentTo(down.Split(' ')));
+        Assert.That(outages.Stuck, Is.EqualTo([new Outage("pinned")]));
+        var allowing = Parameters.Defaults with { AllowStranded = "pinned" };
+        Assert.That(OutageQuery.ReadAll(outages.View, allowing).Stuck, Is.Empty);
+    });
+
+    [TestCase("pgsql", "db-data-status", "LATEST")]
+    [TestCase("mysql", "db_REPL_INFO", "n2|bin.000001|4")]
+    [TestCase("redis", "db_REPL_INFO", "n2")]
+    public void the_last_primary_is_named(string agent, string name, string value) => Here("forecast", cib =>
+    {
+        cib.Replace("provider=\"pacemaker\" type=\"Stateful\"", $"provider=\"heartbeat\" type=\"{agent}\"");
+        string[] place = agent == "pgsql" ? ["--node", "n2", "--lifetime", "forever"] : ["--type", "crm_config"];
+        Assert.That(Shell.Run("crm_attribute", [.. place, "--name", name, "--update", value]).ExitCode, Is.Zero);
+        foreach (var node in (string[])["n1", "n3"])
+            cib.Publish(node, ("fail-count-db#start_0", "INFINITY"));
+        Simulate(cib, "--node-down", "n2");
+
+        var issue = OutageQuery.ReadAll(View("n1"), Parameters.Defaults).ToIssue()!;
+
+        Assert.That(issue.Why, Does.Contain("n2 has the newest data of db"));
+        Assert.That(issue.Remedy, Does.Contain("pcs cluster start n2"));
+    });
+
+    // "order first='a' then='b'", or with sets: "order: a b | c".
+    private static string ToConstraint(string text)
+    {
+        var (kind, rest) = (text.Split(' ', ':')[0], text.Split(' ', 2)[1]);
+        var head = $"<rsc_{kind} id='c'" + (kind == "colocation" ? " score='INFINITY'" : "");
+        static string ToSet(string ids, int index) => $"<resource_set id='set{index}'>"
+            + $"{string.Concat(ids.Split(' ').Select(id => $"<resource_ref id='{id}'/>"))}</resource_set>";
+        return rest.Contains('=')
+            ? $"{head} {rest}/>"
+            : $"{head}>{string.Concat(rest.Split(" | ").Select(ToSet))}</rsc_{kind}>";
+    }
+
     private static void Drain(CibFile cib, string node)
     {
         new PacemakerCluster(() => node).SetStandby();

@@ -97,21 +97,24 @@ internal static class CibAdmin
         QueryPath(path + "]") is [.., var found] ? found.Required(Name, "value") : null;
 
     /// <summary>Something is at that path. This needs no XML reader, so the agent can ask it.</summary>
-    public static bool Has(string path, TimeSpan? deadline = null)
+    public static bool Has(string path, TimeSpan? deadline = null) => QueryTags(path, deadline) is not null;
+
+    /// <summary>The elements at that path, without their children. Null if there are none.</summary>
+    public static string? QueryTags(string path, TimeSpan? deadline = null)
     {
         string[] arguments = ["--query", "--no-children", "--xpath", path];
         var answer = Tool.TryRun(Name, arguments, deadline);
         return answer.ExitCode switch
         {
-            0 => true,
-            NoSuchObject => false,
+            0 => answer.Output,
+            NoSuchObject => null,
             CrmMon.Disconnected => throw CrmMon.NotRunning(Name),
             _ => throw Tool.Failed(Name, arguments, answer),
         };
     }
 
-    // The elements at that path.
-    private static IReadOnlyList<XmlElement> QueryPath(string path)
+    /// <summary>The elements at that path.</summary>
+    public static IReadOnlyList<XmlElement> QueryPath(string path)
     {
         string[] arguments = ["--query", "--xpath", path];
         var answer = Tool.TryRun(Name, arguments);

@@ -133,6 +133,21 @@ internal sealed class Simulation : IDisposable
         WithStandby: Plan(Unchanged(node)),
         WithoutStandby: Plan(($"{node} has returned", copy => copy.ClearStandby(node, attributes))));
 
+    /// <inheritdoc cref="IImpactForecast.Outlook"/>
+    public Outlook Outlook(string node)
+    {
+        var cib = XmlText.Load(CibAdmin.Name, _cib.Value.WithoutHistories()).DocumentElement!;
+        var attributes =
+            from owner in cib["configuration"]?["nodes"].Children("node") ?? []
+            from pair in CibAttributes.Read(owner, "instance_attributes", "").InForce
+            select (owner.GetAttribute("uname"), pair.Key, pair.Value);
+        return new(Plan(Unchanged(node)), StoppedOnPurpose.Find(cib))
+        {
+            Properties = Cib.Of(cib["configuration"]).Properties.InForce,
+            Attributes = [.. attributes],
+        };
+    }
+
     /// <summary>Waits for the simulations that still run, and deletes the copy of the CIB.</summary>
     public void Dispose()
     {

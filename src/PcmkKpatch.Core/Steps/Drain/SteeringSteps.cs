@@ -7,13 +7,13 @@ namespace PcmkKpatch.Core.Steps;
 internal sealed class SteeringSteps(RunContext context) : PhaseSteps(context)
 {
     // Pacemaker does not know which nodes have the bad change, and may choose one of them for a service. So those are
-    // closed to it, until the cluster has started it elsewhere. If that fails, the service is no worse off.
+    // closed to it, until the cluster has started it elsewhere. If that fails, the service is no worse off. If this
+    // run cannot lift the bans, those nodes do: see BanWatch.
     public Outcome Steer(Run run)
     {
         _ = Fact.Try(() =>
         {
-            var (resources, nodes) = Refuge.FindDetours(run, Ports.Cluster.Read(asksDc: false), Ports.Trials);
-            Ports.Trials.KeepAway(resources, nodes);
+            Ports.Trials.KeepAway(Refuge.FindBans(run, Ports.Cluster.Read(asksDc: false), Ports.Trials));
             return true;
         });
         return Wait(run with { Steering = Steering.On }, DcSleep, "");

@@ -4,23 +4,22 @@ namespace PcmkKpatch.Core.Steps;
 internal static class Refuge
 {
     /// <summary>
-    /// The services that the run has found on its node, and the other nodes that have the change. Both are empty if no
-    /// unchanged node is in service. Clones are left out, because only its agent can choose a primary safely.
+    /// Each service that the run has found on its node, for each other node that has the change. Empty if no unchanged
+    /// node is in service. Clones are left out, because only its agent can choose a primary safely. One resource of a
+    /// group takes the others along.
     /// </summary>
-    /// <returns>One resource of each service, which takes its group along.</returns>
-    public static (IReadOnlyList<string> Resources, IReadOnlyList<string> Nodes) FindDetours(
-        Run run, ClusterView view, ITrials trials)
+    public static IReadOnlyList<Ban> FindBans(Run run, ClusterView view, ITrials trials)
     {
         var isLeaving = run.Evacuation != Evacuation.None;
         var subject = isLeaving ? TrialSubject.Of(run.Work) : run.Trial!.Subject;
         if (subject is null)
-            return ([], []);
+            return [];
         var changed = new TrialPlanner(view, trials.ReadHistories()).FindPatched(run.Node, subject);
         if (isLeaving && view.FindOthersInService().All(node => changed.Contains(node.Name)))
-            return ([], []);
+            return [];
         var resources = view.Resources.Where(resource => resource is { IsClone: false, Bundle: null })
             .Where(resource => run.ResourceBaseline.GetValueOrDefault(resource.Id)?.Nodes.Contains(run.Node) == true)
             .GroupBy(resource => ServiceMap.NameOf(resource, isPromoted: false)).Where(group => group.Key is not null);
-        return ([.. resources.Select(group => group.First().Id)], changed);
+        return [.. resources.SelectMany(_ => changed, (group, node) => new Ban(group.First().Id, node))];
     }
 }

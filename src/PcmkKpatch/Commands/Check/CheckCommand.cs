@@ -90,6 +90,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
         var others = view is null ? [] : NodePlanner.ReadFindings(view);
         var ofPlan = CheckPlan();
         var ofCluster = CheckCluster(ports, config, view);
+        ofCluster.AddRange(view is null ? [] : CheckServices(view, policy).Select(issue => new Finding(issue)));
         progress.Show("checking this node");
         var host = SelfCheck.ReadHost(ports, policy);
         var own = SelfCheck.Find(ports, policy, host, SelfCheck.ReadNextView(ports, policy))
@@ -117,6 +118,17 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
             .. view is null ? [] : EndOfLife.Check(SupportFile.ReadEndOfLife(), view, today),
         ];
         return [.. Remedies.WithOneQuorumPolicy(issues).Select(issue => new Finding(issue))];
+    }
+
+    // They refuse no run, so they are warnings. But the cluster is not just "ready" (law 8).
+    private IEnumerable<Issue> CheckServices(ClusterView view, Policy policy)
+    {
+        var found = Fact.Try(() =>
+            BanChecks.Check(Bans.Read(), ports.Tokens.Read(), view, () => view.IsDcIdle)
+            ?? OutageQuery.ReadAll(view, policy).ToIssue());
+        if (!found.IsKnown(out var issue, out var why))
+            return [Catalogue.ClusterOutage.With($"it is unknown whether all services run: {why}", "see: pcs status")];
+        return issue is null ? [] : [issue];
     }
 
     private static IEnumerable<Finding> Flatten(Dictionary<string, NodeFindings> published) => published.SelectMany(

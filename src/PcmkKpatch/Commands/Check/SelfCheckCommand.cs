@@ -23,6 +23,7 @@ internal static class SelfCheckCommand
         var probation = Probation.Of(ports, ThisHost.Now);
         if (Fact.Try(() => probation.ApplyQuarantines(ports.Holds)).OrNull() is { } failure)
             Terminal.Warn(failure);
+        NoteBans(ports.Host);
         if (ports.Host.ReadPolicy() is not { } policy)
             return RemindWithoutAgent(ports);
         if (policy.Persist != Persist.No
@@ -60,6 +61,13 @@ internal static class SelfCheckCommand
             PacemakerCluster.RestoreAttributes();
         ReportLastingProblem(ports, policy);
         return Exit.NothingToDo;
+    }
+
+    // The agent may have missed a whole run, for example in your standby. Then its next monitor decides.
+    private static void NoteBans(IHost host)
+    {
+        if (BanNoteFile.Read() is null && Fact.IsTrue(() => Bans.Read().Any(ban => ban.Node == host.Node)))
+            BanNoteFile.Write(new(SeenAt: null));
     }
 
     // Returns at once. The answers are there when the metadata is.

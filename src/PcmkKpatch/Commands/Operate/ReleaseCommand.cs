@@ -46,8 +46,22 @@ internal sealed class ReleaseCommand(ICluster cluster, ITokenStore tokens, IHost
         var why = OperatorRules.DescribeRelease(token, confirmed);
         OperatorAction.Announce(host, Event.TokenReleased, $"{done}: {by}, {why}");
         Terminal.Print(done);
+        LiftBans(holder);
         Terminal.Print($"If {holder} comes back, it only finishes its own run.");
         Terminal.Print("When it is back, or removed from the cluster, see how to continue: pcmk-kpatch status");
         return Exit.NothingToDo;
+    }
+
+    private static void LiftBans(string holder)
+    {
+        var failure = Attempt.Run(() =>
+        {
+            var bans = Bans.Read();
+            Bans.Lift(bans);
+            if (bans.Count > 0)
+                Terminal.Print($"The fail counts are deleted with which {holder} has kept {string.Join(", ", bans)}.");
+        });
+        if (failure is not null)
+            Terminal.Warn($"{holder} may have left fail counts: {failure}. See: pcmk-kpatch status");
     }
 }

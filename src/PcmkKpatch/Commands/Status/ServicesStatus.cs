@@ -8,14 +8,13 @@ namespace PcmkKpatch.Commands;
 internal sealed record ServicesStatus(
     bool? AllRun, IReadOnlyList<string> Down, IReadOnlyList<string> Failed, string Summary)
 {
-    private const int MostNamed = 8;
-
     public static ServicesStatus Of(StatusQuery query)
     {
         var view = query.Cluster.View;
         if (query.IsOutside || view.Local is not { Online: true, Pending: false })
             return new(AllRun: null, [], [], $"unknown, because {view.LocalNode} is not in the cluster");
-        var down = Availability.Of(view).FindDown(mayStop: []);
+        var outlook = query.Down?.OrNull()?.Outlook;
+        var down = Availability.Of(view).FindDown(mayStop: []).Where(one => outlook?.IsOnPurpose(one) != true).ToList();
         if (!view.QuorumByMembership)
         {
             var here = view.ActiveOn(view.LocalNode, resource => !resource.IsOurs && !resource.IsFenceDevice);
@@ -25,11 +24,10 @@ internal sealed record ServicesStatus(
 
         var failed = view.Resources.Where(resource => resource.Failed || resource.FailCount > 0)
             .Select(resource => resource.Bundle ?? resource.UniqueInstance ?? resource.Id).ToHashSet();
-        var names = string.Join(", ", down.Take(MostNamed)) + (down.Count > MostNamed ? " …" : "");
         return new(
             AllRun: down.Count == 0,
             Down: [.. down.Select(outage => outage.Service)],
             Failed: [.. down.Select(outage => outage.Service).Where(failed.Contains)],
-            Summary: down.Count == 0 ? "all run" : $"{names} {(down.Count == 1 ? "is" : "are")} down");
+            Summary: down.Count == 0 ? "all run" : Outage.Describe(down));
     }
 }

@@ -38,7 +38,7 @@ internal sealed partial class StatusDiagnosis
         var whatToDo = query.Steps.HowToContinue();
         var isHolderDown = View.Node(token.Node) is { Online: false };
         var failed = View.Node(Blame.FindFailedNode(token)!);
-        var first = failed is { Online: false } ? $"{HowToStart(failed.Name)}. Then " : "";
+        var first = failed is { Online: false } ? $"{Outages.HowToStart(failed.Name)}. Then " : "";
         return !isHolderDown || !token.WasTakenFromNode
             ? new($"halted by {token.Node}: {token.Reason}", first + whatToDo)
             : new(
@@ -46,11 +46,8 @@ internal sealed partial class StatusDiagnosis
                 $"{HowToBringBack(token.Node)}. Then {whatToDo}");
     }
 
-    private static string HowToStart(string node) =>
-        $"switch {node} on. If it runs, start its cluster: pcs cluster start {node.AsWord()}";
-
     private static string HowToBringBack(string node) =>
-        $"{HowToStart(node)}. Only if it will never come back: "
+        $"{Outages.HowToStart(node)}. Only if it will never come back: "
         + $"pcs cluster node remove {node.AsWord()} --skip-offline --force";
 
     private Advice AboutMissingWorker(string node) => Journal == new JournalEntry(null)
@@ -62,7 +59,7 @@ internal sealed partial class StatusDiagnosis
     private Advice AboutParkedNode(Token token, NodeView holder)
     {
         var node = token.Node;
-        var outage = query.Outage.OrNull() is { IsNodeNeeded: true } needed ? needed : null;
+        var outage = query.Outage.OrNull();
         var state = NodeState.Parse((node == View.LocalNode ? query.Here.ActionRequired : null) ?? holder.State);
         if (outage is null && !state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
         {
@@ -141,17 +138,15 @@ internal sealed partial class StatusDiagnosis
             $"{name} was in its run, but is no longer a node of this cluster",
             $"make sure that it is powered off; then type: pcmk-kpatch release --confirm {name.AsWord()}"),
         { Pending: true } => AboutJoiningNode(name),
-        { Unclean: true } => new(
-            $"{name} was lost during patching and is not fenced yet",
-            $"see why: stonith_admin --history {name.AsWord()}. "
-                + $"If it is certainly powered off: pcs stonith confirm {name.AsWord()}"),
+        { Unclean: true } => new($"{name} was lost during patching and is not fenced yet", Outages.HowToFence(name)),
         _ when token.State == TokenState.Parked => new(
             $"{name} is down. It was parked: {token.Reason}",
-            $"if you have rebooted it, wait until it is back. Otherwise {HowToStart(name)}. If {name} will never come "
-                + "back: pcmk-kpatch release"),
+            $"if you have rebooted it, wait until it is back. Otherwise {Outages.HowToStart(name)}. "
+                + $"If {name} will never come back: pcmk-kpatch release"),
         // It crashed, or you rebooted it, or you stopped the cluster there.
         _ => new(
             $"{name} is down during its run",
-            $"{HowToStart(name)}. It then finishes its own run. If {name} will never come back: pcmk-kpatch release"),
+            $"{Outages.HowToStart(name)}. It then finishes its own run. "
+                + $"If {name} will never come back: pcmk-kpatch release"),
     };
 }

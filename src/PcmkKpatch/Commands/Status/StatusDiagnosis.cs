@@ -31,47 +31,13 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
 
     private Issue? Agent => query.Cluster.AgentIssue;
 
-    public Advice Explain() =>
-        AboutOutage() ?? AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
+    public Advice Explain() => AboutStaleReplica() ?? AboutNeededNode() ?? WithOutage(AboutRollout());
+
+    private Advice AboutRollout() =>
+        AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
             ?? query.FindStoredProblems().FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
             ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutFailedService() ?? AboutBlockedNode()
             ?? AboutLackingPatch() ?? AboutPostponedRun() ?? AboutUnlistedPackages() ?? Idle();
-
-    // A parked node has a text of its own, which also says why it is parked.
-    private Advice? AboutOutage()
-    {
-        if (query.Outage.OrNull() is not { } outage || (outage.IsNodeNeeded && Token?.State == TokenState.Parked))
-            return null;
-        var (node, services) = (outage.Node, string.Join(", ", outage.Services));
-        if (!outage.IsNodeNeeded)
-        {
-            return new(
-                $"{services} is down: the drain of {node} has stopped it, and the cluster does not manage it now",
-                HowToManage(outage));
-        }
-
-        var whatToDo = Token?.IsHeldOn(node) == true
-            ? $"{node} returns by itself, unless its kernel is being changed. "
-                + $"If it does not: pcs node unstandby {node.AsWord()}"
-            : $"end the standby: pcs node unstandby {node.AsWord()}";
-        return new($"{services} is down, and only starts if the standby of {node} ends", whatToDo);
-    }
-
-    private string HowToManage(RunOutage outage)
-    {
-        if (View.Maintenance)
-            return "end the maintenance mode: pcs property set maintenance-mode=false";
-        var nodes = View.Nodes.Where(node => node.Maintenance).Select(node => node.Name).ToList();
-        var resources = outage.Services.Select(one => one.Service.Split(':')[0]).Distinct();
-        return nodes.Count > 0
-            ? $"end the maintenance mode: pcs node unmaintenance {nodes.AsWords()}"
-            : $"let the cluster manage it again: pcs resource manage {resources.AsWords()}";
-    }
-
-    // A change may kill a service long after its trial.
-    private Advice? AboutFailedService() => ServicesStatus.Of(query).Failed is [var service, ..]
-        ? new($"no node is being patched, but {service} has failed", "see why: crm_mon -1rf")
-        : null;
 
     private Advice? AboutRefusedUpdate() => query.Cluster.Update is { IsRefused: true } update
         && Catalogue.UpdateRefused.With(update.RefusedBy, update.Reason) is var issue

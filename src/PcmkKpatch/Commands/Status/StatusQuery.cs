@@ -27,11 +27,19 @@ internal sealed record StatusQuery(ClusterQuery Cluster, LocalState Here, Policy
     public static StatusQuery Of(ClusterQuery cluster, LocalState here, Policy? wanted)
     {
         var query = new StatusQuery(cluster, here, wanted);
-        return query with { Outage = Fact.Try(() => OutageQuery.Read(cluster, query.Policy, here.Journal.Run)) };
+        var down = Fact.Try(() => OutageQuery.ReadAll(cluster.View, query.Policy));
+        // The scheduler was asked already. If the services come up anyway, no node is needed.
+        if (down.OrNull() is { Stuck.Count: 0 })
+            return query with { Down = down };
+        var needed = Fact.Try(() => OutageQuery.ReadNeeded(cluster, query.Policy, here.Journal.Run));
+        return query with { Down = down, Outage = needed };
     }
 
     /// <summary>The services that are down because of a run; null if there are none.</summary>
     public Fact<RunOutage?> Outage { get; init; } = Fact.Known<RunOutage?>(null);
+
+    /// <summary>All that should run, and are neither running nor moving. Null if that was not asked.</summary>
+    public Fact<Outages>? Down { get; init; }
 
     /// <summary>The cluster is stopped on this node for an update, so only its own files are known.</summary>
     public bool IsOutside { get; private init; }
@@ -150,6 +158,7 @@ internal sealed record ClusterQuery(
         var name = BackgroundQuery.Start(node);
         var progress = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Progress));
         var lacks = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Lacks));
+        var bans = BackgroundQuery.Start(Bans.Read);
         return () =>
         {
             var view = PacemakerCluster.View(mon.Await(), name.Await(), quorum.Await(), isDcIdle: false);
@@ -172,6 +181,8 @@ internal sealed record ClusterQuery(
                 Policy = configured.OrNull()?.Policy.OrNull(),
                 AgentIssue = FindAgentIssue(configured, view),
                 Lacks = lacks.Await(),
+                LeftBans = BanChecks.Check(
+                    bans.Await(), records.Token, view, () => Fact.IsTrue(PacemakerCluster.IsIdle)),
             };
         };
     }
@@ -235,6 +246,9 @@ internal sealed record ClusterQuery(
 
     /// <summary>What each node has published about a patch that it lacks.</summary>
     public IReadOnlyDictionary<string, string> Lacks { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Names the fail counts that a run has left behind; null if there are none.</summary>
+    public Issue? LeftBans { get; init; }
 
     /// <summary>What keeps the agent from being started; null if nothing does.</summary>
     public Issue? AgentIssue { get; init; }

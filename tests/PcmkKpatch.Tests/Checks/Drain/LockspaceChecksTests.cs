@@ -312,6 +312,8 @@ public sealed class LockspaceChecksTests
         public ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>
             throw new AssertionException("no gate asks for this");
 
+        public Outlook Outlook(string node) => throw new AssertionException("no gate asks for this");
+
         public IReadOnlyList<StorageResource> StorageResources() =>
             Failing == nameof(StorageResources) ? throw Sorry() : Users;
 

@@ -182,12 +182,6 @@ internal sealed partial class SimCluster
 
     public void BumpCibVersion(SimNode node) => BeginWrite(node, "cibadmin").Cib.HasManyUpdates = true;
 
-    public void WriteKeptAway(SimNode node, Action<SimNode> change)
-    {
-        BeginWrite(node, "attrd_updater").Members.ForEach(change);
-        AttributesChanged(node);
-    }
-
     public void AttributesChanged(SimNode node)
     {
         if (node.Partition is { } partition)

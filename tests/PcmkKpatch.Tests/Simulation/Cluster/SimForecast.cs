@@ -81,6 +81,16 @@ internal sealed class SimForecast(World world)
         return new([.. PlanStarts(partition, inService, _ => true)], [.. PlanStarts(partition, returned, HasScore)]);
     }
 
+    public Outlook Outlook(SimNode here)
+    {
+        var partition = Partition(here);
+        var (cib, configured) = (partition.Cib, partition.Cib.Configuration);
+        var stopped = configured.Disabled.Concat(cib.IsTicketGranted ? [] : configured.NeedTicket);
+        return new(
+            [.. PlanStarts(partition, partition.Members.FindAll(n => SimResources.MayStart(partition, n)), _ => true)],
+            [.. stopped.Select(id => new Outage(id)), .. configured.Unpromoted.Select(id => new Outage(id, true))]);
+    }
+
     // What starts or is promoted on one of these nodes, because it runs nowhere or has no primary.
     private IEnumerable<PlannedAction> PlanStarts(Partition partition, List<SimNode> nodes, Predicate<SimNode> hasScore)
     {

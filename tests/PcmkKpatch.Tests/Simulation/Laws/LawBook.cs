@@ -14,6 +14,7 @@ internal sealed class LawBook(World world)
         new CompleteCluster(world),
         new AdministratorsStandby(world),
         new OnlyMembersWrite(world),
+        new BansEnd(world),
         new NoSecondLoad(world),
         new OneNodeOnly(world),
         new NoLessProtected(world),

@@ -33,6 +33,11 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
     /// <summary>"pcs status" shows a failed action of the agent on this node.</summary>
     public bool WasDegraded { get; private set; }
 
+    /// <summary>How often a monitor has started a tool to ask for the traces of a run.</summary>
+    public int Queries { get; private set; }
+
+    BanNote? IAgentNode.BanNote { get => node.Runtime.BanNote; set => node.Runtime.BanNote = value; }
+
     IHost IAgentNode.Host => _ports;
 
     DateTimeOffset IAgentNode.Now => world.MomentOn(node).Wall;
@@ -99,8 +104,17 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
 
     void IAgentNode.ForgetPackageQuery() => IsPackageQueryDue = false;
 
-    bool IAgentNode.IsOffline(string other) => world.Nodes.Find(known => known.Name == other) is { } found
-        && node.Partition?.StateOf(found) is MemberState.Down or MemberState.Unclean;
+    RunTraces? IAgentNode.ReadTraces(string? holder)
+    {
+        Queries++;
+        if (node.Partition is not { } partition)
+            return null;
+        var isOffline = world.Nodes.Find(known => known.Name == holder) is { } found
+            && partition.StateOf(found) is MemberState.Down or MemberState.Unclean;
+        return new(isOffline, [.. node.KeptAway.Select(id => new Ban(id, node.Name))]);
+    }
+
+    void IAgentNode.Lift(IReadOnlyList<Ban> bans) => world.Cluster.WriteBans(node, bans, isSet: false);
 
     IReadOnlyDictionary<string, string> IAgentNode.ReadTrialMessages() => ((ITrials)_ports).ReadMessages();
 

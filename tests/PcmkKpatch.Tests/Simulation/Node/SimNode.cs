@@ -296,7 +296,6 @@ internal sealed partial class SimNode
         Running.Clear();
         Dead.Clear();
         Restarts.Clear();
-        KeptAway.Clear();
         MountedByHand.Clear();
         SharedNotMounted = false;
         SawAll = IsStarting = false;

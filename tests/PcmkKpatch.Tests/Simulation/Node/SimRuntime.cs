@@ -10,6 +10,8 @@ internal sealed class SimRuntime
     /// <summary>Why the administrator must act, or null.</summary>
     public string? RequiredAction { get; set; }
 
+    public BanNote? BanNote { get; set; }
+
     /// <summary>When the last self-check was started. Null if another one is due at once.</summary>
     public TimeSpan? SelfCheckedAt { get; set; }
 

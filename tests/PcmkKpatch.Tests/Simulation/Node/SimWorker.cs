@@ -104,6 +104,8 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
     /// <summary>"pcmk-kpatch self-check", in a process of its own.</summary>
     public void CheckNode()
     {
+        if (node.KeptAway.Count > 0)
+            node.Runtime.BanNote ??= new(SeenAt: null);
         try
         {
             var began = world.Now;

@@ -36,9 +36,8 @@ internal sealed partial class SimPorts
             : null;
     }
 
-    void ITrials.KeepAway(IReadOnlyList<string> resources, IReadOnlyList<string> nodes) => Call("Trials.KeepAway", () =>
-        world.Cluster.WriteKeptAway(node, one => one.KeptAway.UnionWith(nodes.Contains(one.Name) ? resources : [])));
+    void ITrials.KeepAway(IReadOnlyList<Ban> bans) =>
+        Call("Trials.KeepAway", () => world.Cluster.WriteBans(node, bans, isSet: true));
 
-    void ITrials.EndKeepAway() =>
-        Call("Trials.EndKeepAway", () => world.Cluster.WriteKeptAway(node, member => member.KeptAway.Clear()));
+    void ITrials.EndKeepAway() => Call("Trials.EndKeepAway", () => world.Cluster.LiftAllBans(node));
 }

@@ -128,6 +128,9 @@ internal sealed partial class SimPorts(World world, SimNode node)
     ReturnForecast IImpactForecast.Return(string name, IReadOnlyDictionary<string, string> attributes) =>
         Call("Forecast.Return", () => world.Cluster.Forecast.Return(node, name, attributes));
 
+    Outlook IImpactForecast.Outlook(string name) =>
+        Call("Forecast.Outlook", () => world.Cluster.Forecast.Outlook(node));
+
     IReadOnlyList<StorageResource> IImpactForecast.StorageResources() =>
         Call("Forecast.StorageResources", () => world.Cluster.Forecast.StorageResources(node));
 

@@ -43,6 +43,8 @@ internal class ForwardingForecast(IImpactForecast inner) : IImpactForecast
     public virtual ReturnForecast Return(string node, IReadOnlyDictionary<string, string> attributes) =>
         inner.Return(node, attributes);
 
+    public Outlook Outlook(string node) => inner.Outlook(node);
+
     public virtual ClusterConfig Config() => inner.Config();
 
     public IReadOnlyList<MoveConstraint> MoveConstraints() => inner.MoveConstraints();

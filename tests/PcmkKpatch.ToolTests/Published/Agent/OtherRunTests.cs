@@ -31,17 +31,92 @@ internal sealed class OtherRunTests : IDisposable
     }
 
     [Test]
-    public void status_names_a_service_that_our_drain_has_stopped_before_the_maintenance_mode([Values] bool isOurs)
+    public void status_names_a_service_that_our_drain_has_stopped_before_the_maintenance_mode()
     {
-        var since = DateTimeOffset.UtcNow.AddHours(isOurs ? 0 : 1);
-        _box.Cib.Token = Token.Held("n1", "run-1", "boot", since).Text;
         Drain("n1");
         _box.Cib.SetProperty("maintenance-mode", "true");
 
-        if (isOurs)
-            Says("pinned is down: the drain of n1 has stopped it", "pcs property set maintenance-mode=false");
-        else
-            Assert.That(_box.Verb("status").Output, Does.StartWith("Services pinned is down\nRollout  n1 still"));
+        Says("pinned is down; ", "pcs property set maintenance-mode=false");
+    }
+
+    [TestCase("held")]
+    [TestCase("free")]
+    [TestCase(null)]
+    public void no_command_says_that_all_is_well_while_a_service_cannot_start(string? token)
+    {
+        if (token != "held")
+            _box.Cib.Token = token;
+        Ban("pinned", "n1", "start_0");
+
+        Says("pinned is down; ", "pcs resource cleanup pinned");
+        Assert.That(_box.Verb("check").Output, Does.Contain("cluster.outage"));
+        Assert.That(_box.Verb("metrics").Output, Does.Contain("\npcmk_kpatch_action_required 1\n"));
+    }
+
+    [Test]
+    public void a_service_that_is_about_to_start_needs_no_command()
+    {
+        Ban("pinned", "n1", "start_0");
+        _box.Cib.Publish("n1", ("fail-count-pinned#start_0", null));
+
+        var answer = _box.Verb("status");
+
+        Assert.That((answer.ExitCode, answer.Output.Split('\n')[0]), Is.EqualTo((0, "Services pinned is down")));
+    }
+
+    [Test]
+    public void status_and_check_name_a_fail_count_that_a_run_has_left()
+    {
+        Ban("pinned", "n1", "kpatch_0");
+
+        Says("a run has left fail counts that keep pinned off n1; ", "'fail-count-pinned#kpatch_0' --delete");
+        Assert.That(_box.Verb("check").Output, Does.Contain("cluster.banned"));
+    }
+
+    [TestCase("held", "")]
+    [TestCase("parked", "")]
+    [TestCase("none", "")]
+    [TestCase("held", "gates=replica.stale=off")]
+    public void status_names_the_loss_if_a_stale_replica_is_in_our_standby(string token, string gates)
+    {
+        _box.Cib.Replace("provider=\"pacemaker\" type=\"Stateful\"", "provider=\"heartbeat\" type=\"redis\"");
+        _box.Cib.Configure(gates).SetProperty("db_REPL_INFO", "n3");
+        var parked = Token.Parked("n2", "run-1", "boot", DateTimeOffset.UtcNow, "oops");
+        if (token != "held")
+            _box.Cib.Token = token == "none" ? null : parked.Text;
+        Ban("db", "n1", "start_0");
+        Drain("n2");
+        Simulate("--node-down", "n3");
+
+        var answer = _box.Verb("status", "--json");
+
+        Assert.That(answer.ExitCode, Is.EqualTo(2), answer.ToString());
+        Assert.That(answer.Output.Contains("(replica.stale); n3 has the newest data"), Is.EqualTo(gates.Length == 0));
+        Assert.That(answer.Output, Does.Not.Contain("abort"));
+    }
+
+    [TestCase("runs", false)]
+    [TestCase("is down", true)]
+    [TestCase("has lost the token", true)]
+    public void a_monitor_lifts_the_bans_on_its_node_unless_their_writer(string writer, bool lifts)
+    {
+        Ban("web", "n1", "kpatch_0");
+        Ban("web", "n1", "monitor_10000");
+        Ban("web", "n3", "kpatch_0");
+        var calls = _box.Library("attrd-calls");
+        _box.Tool("attrd_updater", $"case $* in *fail-count*) echo \"$@\" >>{calls};; esac");
+        _box.Lay(calls, "");
+        _box.Act("start");
+        Monitor();
+        if (writer == "is down")
+            Simulate("--node-down", "n2");
+        else if (writer != "runs")
+            _box.Cib.Token = null;
+
+        Monitor();
+
+        const string Deletion = "--node=n1 --name=fail-count-web#kpatch_0 --delete\n";
+        Assert.That(File.ReadAllText(calls), Is.EqualTo(lifts ? Deletion : ""));
     }
 
     [Test]
@@ -107,6 +182,12 @@ internal sealed class OtherRunTests : IDisposable
         Assert.That(answer.ExitCode, Is.EqualTo(2), answer.ToString());
         Assert.That(answer.Output.Replace("\n         ", " "), Does.Contain($"\nRollout  {summary}"));
         Assert.That(answer.Output, Does.Match($"\nTo do    (?s:.*)\n +{remedy}\n"));
+    }
+
+    private void Ban(string resource, string node, string operation)
+    {
+        _box.Cib.Publish(node, ($"fail-count-{resource}#{operation}", "INFINITY"));
+        Simulate();
     }
 
     private void Drain(string node)

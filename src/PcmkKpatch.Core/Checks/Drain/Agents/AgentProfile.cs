@@ -83,6 +83,9 @@ public class AgentProfile
         ResourceView failed, string node, string operation, DateTimeOffset at, ClusterView view, IReplicas replicas) =>
         false;
 
+    /// <summary>The node that was promoted last, as the agent has noted it in the CIB. Null if it has not.</summary>
+    internal virtual string? FindLastPrimary(string resource, Outlook outlook) => null;
+
     /// <summary>What the agent publishes in the CIB. That is as old as its last monitor.</summary>
     internal virtual ReplicaState Read(Replica replica) => ReplicaState.Unknown;
 

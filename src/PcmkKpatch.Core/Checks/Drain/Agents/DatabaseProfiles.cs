@@ -14,6 +14,10 @@ internal class MysqlProfile : AgentProfile
         "mysql --host=REPLICA --user=USER --password --execute='show slave status\\G'";
 
     private protected override string[] Names => ["heartbeat:mysql"];
+
+    // mysql_promote(). The position in the log may follow.
+    internal override string? FindLastPrimary(string resource, Outlook outlook) =>
+        outlook.Properties.GetValueOrDefault($"{resource}_REPL_INFO")?.Split('|')[0];
 }
 
 internal sealed class MariadbProfile : MysqlProfile
@@ -49,6 +53,10 @@ internal sealed class RedisProfile : AgentProfile
     private protected override string[] Names => ["heartbeat:redis"];
 
     internal override CommitRule ReadCommitRule(List<Replica> instances) => AskForCommitRule(instances);
+
+    // set_master().
+    internal override string? FindLastPrimary(string resource, Outlook outlook) =>
+        outlook.Properties.GetValueOrDefault($"{resource}_REPL_INFO");
 }
 
 internal sealed class Db2Profile : AgentProfile

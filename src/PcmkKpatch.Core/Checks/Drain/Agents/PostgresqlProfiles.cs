@@ -14,6 +14,11 @@ internal sealed class PgsqlProfile : PostgresqlProfile
 
     private protected override string[] Names => ["heartbeat:pgsql"];
 
+    // pgsql_promote(). It first marks all other nodes as disconnected.
+    internal override string? FindLastPrimary(string resource, Outlook outlook) =>
+        outlook.Attributes.Where(one => one.Name == $"{resource}-data-status" && one.Value == "LATEST")
+            .Select(one => one.Node).ToList() is [var node] ? node : null;
+
     /// <summary>The agent does not start an old primary before its lock file was removed. Our hook does that.</summary>
     public static bool RemovesLockFile(string? hook, IImpactForecast forecast) =>
         hook is not null && forecast.Replicas.IsCalledBy(Catalogue.PgsqlHook, hook);

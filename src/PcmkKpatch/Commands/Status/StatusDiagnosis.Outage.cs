@@ -1,0 +1,64 @@
+namespace PcmkKpatch.Commands;
+
+/// <summary>Services that are down. They come first, whatever the token says (law 8).</summary>
+internal sealed partial class StatusDiagnosis
+{
+    // Every other advice might end the standby without a word about the writes that are lost then.
+    private Advice? AboutStaleReplica()
+    {
+        var outages = query.Down?.OrNull();
+        // With allow_stranded, the database is no outage. But the run waits for you all the same.
+        var isRunBlocked = RequiredAction is not null || Token?.State == TokenState.Parked
+            || View.Nodes.Any(node => NodeState.Parse(node.State).IsRunBlocked);
+        bool IsMoving(string database) => !isRunBlocked && outages?.IsStuck(database) == false;
+        if (OutageQuery.FindStale(query, IsMoving) is not { } issue)
+            return null;
+        var lost = View.Nodes.FirstOrDefault(node => node is { IsMember: true, Online: false });
+        var how = lost is null ? "see why it is down, and fix that: crm_mon -1rf" : Outages.HowToStart(lost.Name);
+        return new(issue + outages?.DescribeNewestData(), $"{how}. That should {issue.Remedy}");
+    }
+
+    // A parked node has a text of its own, which also says why it is parked.
+    private Advice? AboutNeededNode()
+    {
+        if (query.Outage.OrNull() is not var (node, services) || Token?.State == TokenState.Parked)
+            return null;
+        var whatToDo = Token?.IsHeldOn(node) == true
+            ? $"{node} returns by itself, unless its kernel is being changed. "
+                + $"If it does not: pcs node unstandby {node.AsWord()}"
+            : $"end the standby: pcs node unstandby {node.AsWord()}";
+        return new($"{string.Join(", ", services)} is down, and only starts if the standby of {node} ends", whatToDo);
+    }
+
+    // What is said about the rollout stays, because a service may be down for days.
+    private Advice WithOutage(Advice advice)
+    {
+        if (query.Cluster.LeftBans is { } bans)
+            return PutFirst(bans with { Remedy = $"{bans.Remedy}: {bans.Command}" }, advice);
+        if (query.Outage.OrNull() is not null || query.Down is not { } down)
+            return advice;
+        // Such a node only knows what it has seen last.
+        var isOutside = View is not { QuorumByMembership: true, Local: { Online: true, Pending: false } };
+        if (!down.IsKnown(out var outages, out var why) || (isOutside && outages.Stuck.Count > 0))
+        {
+            var reason = why ?? $"{View.LocalNode} is not in the cluster";
+            return advice.WhatToDo is not null || advice.IsUnknown
+                ? advice
+                : advice with { IsUnknown = true, Hint = $"unknown, because a service may be down: {reason}" };
+        }
+
+        return outages.ToIssue(saidElsewhere: advice.WhatToDo ?? "") is { } issue ? PutFirst(issue, advice) : advice;
+    }
+
+    private static Advice PutFirst(Issue issue, Advice advice)
+    {
+        string?[] steps = [issue.Remedy, advice.WhatToDo];
+        return new($"{issue.Why}; {advice.Summary}", string.Join(". Then ", steps.Where(step => step?.Length > 0)));
+    }
+
+    // A change may kill a service long after its trial. While the cluster recovers it, it counts as moving.
+    private Advice? AboutFailedService() =>
+        query.Down?.OrNull() is not { Stuck.Count: > 0 } && ServicesStatus.Of(query).Failed is [var service, ..]
+            ? new($"no node is being patched, but {service} has failed", "see why: crm_mon -1rf")
+            : null;
+}
