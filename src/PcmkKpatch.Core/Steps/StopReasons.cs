@@ -131,7 +131,7 @@ internal sealed class StopReasons(
             return null;
         if (FindCrashed(run, trial, view) is { } crashed)
             return Ending.OfTrial(trial, crashed.Node, "crashed");
-        return new ServiceFailures(view, forecast).FindNew(run, trial.Nodes) is var (node, services)
+        return new ServiceFailures(view, forecast).FindInRun(run, trial.Nodes) is var (node, services)
             ? Ending.OfTrial(trial, node, $"had a failure of {services}")
             : null;
     }

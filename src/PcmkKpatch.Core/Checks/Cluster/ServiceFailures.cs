@@ -21,7 +21,7 @@ public sealed class ServiceFailures(ClusterView view, IImpactForecast forecast)
         FindRecent(policy, now).Select(failure => NameOf(failure.Resource)!);
 
     /// <summary>One of these nodes on which services have failed in this run, and those. Or null.</summary>
-    public (string Node, string Services)? FindNew(Run run, IReadOnlyCollection<string> nodes)
+    public (string Node, string Services)? FindInRun(Run run, IReadOnlyCollection<string> nodes)
     {
         if (run.FailureBaseline is not { } before)
             return null;

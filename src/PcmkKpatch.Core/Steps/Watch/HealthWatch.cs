@@ -43,7 +43,7 @@ internal sealed class HealthWatch(
     {
         var result = CheckKernel(run);
         if (view is not null && run.Rehearsal is null
-            && new ServiceFailures(view, forecast).FindNew(run, [run.Node]) is var (_, services))
+            && new ServiceFailures(view, forecast).FindInRun(run, [run.Node]) is var (_, services))
             return result with { Problems = [.. result.Problems, new($"{services} has failed on {run.Node}")] };
         return RunProgram(run) is { } problem ? result with { Problems = [.. result.Problems, problem] } : result;
     }
