@@ -299,6 +299,13 @@ internal sealed class PacemakerForecast : IImpactForecast, IDisposable
         return simulation.Outlook(node);
     }
 
+    public IReadOnlyList<string> InterruptedByReturn(string node)
+    {
+        using var rollout = new RolloutSimulation(
+            _document.Value, PacemakerCluster.View(Mon(), node, true, true), _simulation.Value);
+        return rollout.FindInterruptedByReturn(node);
+    }
+
     public IReadOnlyList<MoveConstraint> MoveConstraints() => _cib.Value.GetMoveConstraints();
 
     public MoveTimes MoveTimes(string node) => Core.Cluster.MoveTimes.Of(Drain(node), _cib.Value.GetTimeout);

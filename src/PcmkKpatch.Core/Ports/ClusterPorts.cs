@@ -103,6 +103,9 @@ public interface IImpactForecast
     /// <param name="node">This node.</param>
     Outlook Outlook(string node);
 
+    /// <summary>The services that move if that node is drained, returns, and its replicas have caught up.</summary>
+    IReadOnlyList<string> InterruptedByReturn(string node);
+
     /// <summary>How this agent, and what it depends on, is configured in the CIB.</summary>
     ClusterConfig Config();
 

@@ -390,6 +390,8 @@ public sealed class PreflightTests
 
         public IReadOnlyList<FailCount> FailCounts() => Answer(nameof(FailCounts), Failed);
 
+        public IReadOnlyList<string> InterruptedByReturn(string node) => [];
+
         public IReadOnlyList<LastFailure> LastFailures() => [];
 
         public MonitorSettings Monitor(string resource) => throw new NotSupportedException();

@@ -11,6 +11,9 @@ internal sealed record SimulatedRun(
 {
     /// <summary>There was no time to simulate it after the runs before it.</summary>
     public bool IsEstimated { get; init; }
+
+    /// <summary>The services that the return of the node interrupts, or migrates.</summary>
+    public IReadOnlyList<string> InterruptedByReturn { get; init; } = [];
 }
 
 /// <summary>Plays a whole rollout: one node after the other is drained and returns to service.</summary>
@@ -46,6 +49,10 @@ internal sealed class RolloutSimulation(
         }
     }
 
+    /// <inheritdoc cref="IImpactForecast.InterruptedByReturn"/>
+    public IReadOnlyList<string> FindInterruptedByReturn(string node) =>
+        (Simulate(node) ?? Estimate(node)).InterruptedByReturn;
+
     public void Dispose() => _cluster.Dispose();
 
     // Null if the budget is used up.
@@ -55,16 +62,22 @@ internal sealed class RolloutSimulation(
             || _cluster.Apply(copy => copy.ClearStandby(node)) is not { } back)
             return null;
         var (before, interrupted, arrivals) = (_services, new List<string>(), new List<(string, string)>());
+        var again = new List<string>();
         foreach (var transition in drain.Concat(back))
         {
             var plan = Forecast.OfDrain(node, [], transition);
             if (drain.Contains(transition))
                 arrivals.AddRange(_services.FindArrivals(plan));
+            else
+                again.AddRange(_services.FindInterrupted(plan).Concat(plan.Migrations.Select(move => move.Resource)));
             interrupted.AddRange(_services.FindInterrupted(plan));
             _services = _services.After(plan);
         }
 
-        return new SimulatedRun(node, interrupted, before, [.. arrivals.Distinct()]);
+        return new SimulatedRun(node, interrupted, before, [.. arrivals.Distinct()])
+        {
+            InterruptedByReturn = [.. again.Distinct()],
+        };
     }
 
     // The drain does what it would do now, and also interrupts the services that earlier runs have moved to the node.

@@ -119,9 +119,10 @@ internal sealed class SimulatedCluster(
         return Encoding.UTF8.GetBytes(document.OuterXml);
     }
 
+    // PAF's score is a permanent attribute. A transient one overrides that, and comes later in the CIB.
     private static XmlElement? ScoreOf(XmlDocument document, string resource, string node) =>
-        document.GetElementsByTagName("node_state").OfType<XmlElement>()
-            .Where(state => state.GetAttribute("uname") == node)
-            .SelectMany(state => state.GetElementsByTagName("nvpair").OfType<XmlElement>())
-            .FirstOrDefault(pair => pair.GetAttribute("name") == $"master-{resource.Split(':')[0]}");
+        document.GetElementsByTagName("*").OfType<XmlElement>()
+            .Where(owner => owner.Name is "node" or "node_state" && owner.GetAttribute("uname") == node)
+            .SelectMany(owner => owner.GetElementsByTagName("nvpair").OfType<XmlElement>())
+            .LastOrDefault(pair => pair.GetAttribute("name") == $"master-{resource.Split(':')[0]}");
 }

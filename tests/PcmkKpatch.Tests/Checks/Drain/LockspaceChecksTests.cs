@@ -347,6 +347,8 @@ public sealed class LockspaceChecksTests
 
         public IReadOnlyList<FailCount> FailCounts() => throw new AssertionException(nameof(FailCounts));
 
+        public IReadOnlyList<string> InterruptedByReturn(string node) => [];
+
         public IReadOnlyList<LastFailure> LastFailures() => [];
 
         public MonitorSettings Monitor(string resource) => throw new NotSupportedException();

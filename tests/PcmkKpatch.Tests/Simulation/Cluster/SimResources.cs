@@ -232,7 +232,7 @@ internal sealed partial class SimResources(World world)
                 if (node.Running.TryGetValue(resource.Id, out var role)
                     && !IsPending(role)
                     && !IsNeeded(node, resource)
-                    && !MayStay(partition, node, resource)
+                    && (!MayStay(partition, node, resource) || (FindHome(partition, resource) ?? node) != node)
                     && !WillNotStop.Contains(resource.Id))
                     return new GraphAction(node, resource, null);
                 if (role == "Promoted" && !MayPromote(partition, resource))
@@ -285,8 +285,8 @@ internal sealed partial class SimResources(World world)
         if (world.Nodes.Any(n => partition.StateOf(n) != MemberState.Down && n.Running.ContainsKey(resource.Id)))
             return null;
         // The node with the fewest resources.
-        var best = partition.Members.Where(n => MayStart(partition, n, resource))
-            .MinBy(n => n.Running.Count);
+        var best = FindHome(partition, resource)
+            ?? partition.Members.Where(n => MayStart(partition, n, resource)).MinBy(n => n.Running.Count);
         return best is null ? null : new GraphAction(best, resource, "Started");
     }
 

@@ -164,6 +164,9 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     IReadOnlyList<FailCount> IImpactForecast.FailCounts() => Call<FailCount[]>("Forecast.FailCounts", () => []);
 
+    IReadOnlyList<string> IImpactForecast.InterruptedByReturn(string name) =>
+        Call<string[]>("Forecast.InterruptedByReturn", () => [.. world.Cluster.Resources.FindMovingTo(world[name])]);
+
     IReadOnlyList<LastFailure> IImpactForecast.LastFailures() =>
         Call<IReadOnlyList<LastFailure>>("Forecast.LastFailures", () => world.Cluster.Resources.ListLastFailures(node));
 

@@ -53,6 +53,8 @@ internal class ForwardingForecast(IImpactForecast inner) : IImpactForecast
 
     public IReadOnlyList<FailCount> FailCounts() => inner.FailCounts();
 
+    public virtual IReadOnlyList<string> InterruptedByReturn(string node) => inner.InterruptedByReturn(node);
+
     public IReadOnlyList<LastFailure> LastFailures() => inner.LastFailures();
 
     public virtual MonitorSettings Monitor(string resource) => inner.Monitor(resource);
