@@ -28,7 +28,7 @@ internal static class WorkerFollower
             // systemd may be about to restart a worker that has just ended.
             idleSince = WorkerLock.IsHeld() ? null : idleSince ?? now;
             var isIdle = now - idleSince > s_spare && !File.Exists(Paths.Journal);
-            if (isOver() || isIdle || runs.Last()?.Ended >= since)
+            if (isOver() || isIdle || HasEnded(runs.Last(), since))
                 break;
             if (now > end)
             {
@@ -47,6 +47,10 @@ internal static class WorkerFollower
 
     /// <summary>Where the messages of a running worker end now.</summary>
     public static long SkipPast() => WorkerLock.IsHeld() ? Show(0, TextWriter.Null) : 0;
+
+    // Another run follows a deferred one.
+    private static bool HasEnded(Run? last, DateTimeOffset since) =>
+        last?.Ended >= since && last.Verdict != Verdict.Deferred;
 
     private static long Show(long from, TextWriter to)
     {

@@ -2,6 +2,12 @@ namespace PcmkKpatch.Core;
 
 public static partial class Catalogue
 {
+    public static readonly IssueKind TrialProbation = new(
+        "trial.probation",
+        "{node} stays unchanged and in service until {time}, while the services are tried on {nodes}",
+        "wait. The parameter probation says how long")
+    { IsNormal = true, EndsForAllNodes = true };
+
     public static readonly IssueKind ServiceFailing = new(
         "service.failing",
         "{resource} has failed on {node} at {time}, so a trial could not tell whether a change harms it",

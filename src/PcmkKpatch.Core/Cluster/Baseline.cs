@@ -46,7 +46,11 @@ public static class Baseline
     /// disabled or set to unmanaged is not missing. Nor are instances of other nodes that were removed, or that are
     /// offline, in standby or in maintenance now.
     /// </summary>
-    public static IReadOnlyList<string> Missing(IReadOnlyDictionary<string, ResourceLevel> before, ClusterView view)
+    /// <param name="before">The baseline.</param>
+    /// <param name="view">The cluster.</param>
+    /// <param name="mayLag">A replica only has to run.</param>
+    public static IReadOnlyList<string> Missing(
+        IReadOnlyDictionary<string, ResourceLevel> before, ClusterView view, bool mayLag = false)
     {
         var now = Of(view);
         var changedByAdministrator = view.Resources.Where(r => r.Disabled || !r.Managed).Select(r => r.Id).ToHashSet();
@@ -64,9 +68,9 @@ public static class Baseline
                 missing.Add($"{id} is promoted {level.Promoted} of {was.Promoted} times");
             else if (was.Healthy && !level.Healthy)
                 missing.Add($"{id} is failed or blocked");
-            else if (level.Score < was.Score)
+            else if (!mayLag && level.Score < was.Score)
                 missing.Add($"{id} has not caught up on every node (its promotion score was {was.Score})");
-            else if (level.Behind.Except(was.Behind).Any())
+            else if (!mayLag && level.Behind.Except(was.Behind).Any())
                 missing.Add($"{id} has not caught up on every node (its {id}-data-status was STREAMING)");
         }
 

@@ -91,13 +91,18 @@ public sealed record RunSummary
     public bool IsPostponed => Verdict == Runs.Verdict.Refused.Word()
         || Verdict == Runs.Verdict.DrainFailed.Word()
         || Verdict == Runs.Verdict.Cancelled.Word()
-        || Verdict == Runs.Verdict.AgentStopped.Word();
+        || Verdict == Runs.Verdict.AgentStopped.Word()
+        || IsDeferred;
+
+    /// <summary>Nothing has gone wrong: the node waits for a trial.</summary>
+    public bool IsDeferred => Verdict == Runs.Verdict.Deferred.Word();
 
     /// <summary>A run may also be postponed after its node was updated, for example if another node is lost.</summary>
     public bool HasChangedNothing => IsPostponed && Updated is null;
 
     /// <summary>The next run was postponed for the same patch. It counts this one, which need not be kept.</summary>
-    public bool IsRepeatedBy(RunSummary next) => HasChangedNothing && next.IsPostponed && Build == next.Build;
+    public bool IsRepeatedBy(RunSummary next) =>
+        HasChangedNothing && !IsDeferred && next.IsPostponed && Build == next.Build;
 
     /// <summary>As <see cref="Work.IsLike"/>, by what a node publishes.</summary>
     public bool IsLike(Work work) => Phases.Any(phase => phase.Name == Phase.Reboot.Word()) == work.Reboots

@@ -96,6 +96,10 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event NodeRehearsed = new(
         "8d506d835e4347bcb21731951634625c", "node-rehearsed", NoticeLevel.Notice);
 
+    /// <summary>The node waits in service and unchanged, until the services have passed their trial.</summary>
+    public static readonly Event RunDeferred = new(
+        "3f6b1d0c92e84a57b8c4e7a1d5920f6e", "run-deferred", NoticeLevel.Information);
+
     /// <summary>All nodes are patched.</summary>
     public static readonly Event RolloutFinished = new(
         "a5963783ea8b4ab98e3343914b091b36", "rollout-finished", NoticeLevel.Notice);

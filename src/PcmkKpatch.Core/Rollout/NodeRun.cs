@@ -122,8 +122,10 @@ internal sealed class NodeRun(NodePorts ports, Func<Moment> clock)
             Phase.Confirm or Phase.Pause when run is { Verdict: Verdict.Unhealthy, Rehearsal: null }
                 and { Evacuation: Evacuation.None, HasMissingResources: false } => EvacuationSteps.ParkInService(run),
             // The services that its drain has moved come back.
-            Phase.Drain or Phase.Trial when verdict == Verdict.TrialFailed && run.Trial!.IsDrained =>
+            Phase.Drain or Phase.Trial or Phase.Drained when verdict == Verdict.TrialFailed && run.Trial!.IsDrained =>
                 ReturnToService(run with { Steering = Steering.Due }),
+            Phase.Acquire or Phase.Trial when verdict == Verdict.TrialFailed && run.Trial!.Carriers.Count > 1 =>
+                GoTo(run with { Steering = Steering.Due }, Phase.Release),
             // Nothing was changed yet, or the node is back in service.
             Phase.Gate or Phase.BeforeDrain => GoTo(run, Phase.Release),
             _ when !run.Phase.IsOutOfService() => GoTo(run, Phase.Release),

@@ -47,13 +47,13 @@ public static class PhaseTable
         },
         new(Phase.Trial, (on, run) => new TrialSteps(on).WaitForTrial(run))
         {
-            IsSkipped = run => run.Trial is not { IsDrained: true, Step: not TrialStep.Passed },
-            Limit = (_, run) => run.Trial!.Since - run.PhaseSince + TrialSteps.FindStepLimit(run, run.Trial),
+            IsSkipped = run => run.IsHandover || run.Trial is not { IsDrained: true, Step: not TrialStep.Passed },
+            Limit = (_, run) => TrialSteps.FindLimit(run),
         },
         new(Phase.Drained, (on, run) => new HookSteps(on).CallDrained(run))
         {
             // On request, phase update makes this call.
-            IsSkipped = run => run.Hook is null || run.Update is RunHook,
+            IsSkipped = run => run.Hook is null || run is { Update: RunHook, IsHandover: false },
             Limit = (_, run) => run.Policy.DrainTimeout,
         },
         new(Phase.Leave, (on, run) => new MembershipSteps(on).Leave(run))
@@ -181,7 +181,9 @@ public static class PhaseTable
         GoToNext(run with { HealthBaseline = on.Ports.Health.ReadBaseline() });
 
     internal static Phase FindNextPhase(Run run, Phase phase) =>
-        s_phases.Skip((int)phase + 1).First(row => !row.IsSkipped(run)).Phase;
+        s_phases.Skip((int)phase + 1).First(row => !row.IsSkipped(run) && !(run.IsHandover && Changes(row))).Phase;
+
+    private static bool Changes(PhaseRow row) => row.Phase is >= Phase.Leave and <= Phase.Soak;
 
     // No phase leads there by ending. Only a failure does.
     private static bool OnlyAfterFailure(Run _) => true;

@@ -6,6 +6,8 @@ namespace PcmkKpatch.Core.Rollout;
 /// </summary>
 public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
 {
+    private const string Watches = "watching this node for its trial under load";
+
     private Moment Now => clock();
 
     private Probation Probation => Probation.Of(ports, clock);
@@ -52,22 +54,27 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
     {
         if (run.Phase != Phase.Acquire)
             return new NodeRun(ports, clock).Step(run);
-        var watch = Fact.Try(() => run.Boot == ports.Host.BootId ? WatchWhileWaiting() : null);
+        var (poll, isBetweenRuns) = Fact.Try(() => WatchWhileWaiting(run)).OrNull() ?? new Watching(null);
         var step = new NodeRun(ports, clock).Step(run);
-        if (!watch.IsKnown(out var poll, out _) || poll is null)
+        if (poll is null || (step.After is null && ports.Host.IsDebugStart))
             return step;
-        return step.After is null
-            ? step with { IsTrialExpected = !ports.Host.IsDebugStart }
-            : step with { After = step.After < poll ? step.After : poll };
+        if (step.After is not null)
+            return step with { After = step.After < poll ? step.After : poll };
+        // Something else may become due before that node has waited long enough.
+        return isBetweenRuns && step.Run is null
+            ? StepResult.Wait(run, poll.Value, Watches) with { State = NodeState.Idle }
+            : step with { IsTrialExpected = true };
     }
 
-    private TimeSpan? WatchWhileWaiting()
+    private Watching WatchWhileWaiting(Run run)
     {
         var watch = new TrialWatch(ports, clock);
-        if (ports.Host.ReadPolicy() is not { } policy)
-            return null;
+        if (run.Boot != ports.Host.BootId || ports.Host.ReadPolicy() is not { } policy)
+            return new(null);
         Probation.EndIfOver(policy, watch);
-        return watch.Step(policy, ports.Tokens.Read);
+        return watch.Step(policy, ports.Tokens.Read) is { } poll
+            ? new(poll)
+            : new(watch.StepBetweenRuns(policy), IsBetweenRuns: true);
     }
 
     private StepResult WithPhaseStart(StepResult step, Run? before) =>
@@ -142,7 +149,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         if (ports.Host.ReadPolicy() is not { } policy)
             return StepResult.Done("the agent is stopped on this node");
         if (!ports.Host.IsDebugStart && new TrialWatch(ports, clock).Step(policy, () => token) is { } poll)
-            return new StepResult(null, poll, "watching this node for its trial under load");
+            return new StepResult(null, poll, Watches);
         ports.Host.ClearAbort();
         return StepResult.AtOnce(NewRun(ports.Host.NewRunId(), policy));
     }
@@ -166,4 +173,7 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
         PhaseSince = Now.Uptime,
         Policy = policy,
     };
+
+    // Poll is null if no other node waits for this one.
+    private sealed record Watching(TimeSpan? Poll, bool IsBetweenRuns = false);
 }

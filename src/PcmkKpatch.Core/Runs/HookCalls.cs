@@ -33,8 +33,8 @@ public sealed record HookCall(string Program, string Argument, IReadOnlyDictiona
         {
             ["PCMK_KPATCH_NODE"] = run.Node,
             ["PCMK_KPATCH_RUN"] = run.Id,
-            ["PCMK_KPATCH_TASK"] = run.Rehearsal is null ? run.Work.Word : "rehearsal",
-            ["PCMK_KPATCH_PATCH"] = run.Work.Patch?.Name ?? "",
+            ["PCMK_KPATCH_TASK"] = run is { Rehearsal: null, IsHandover: false } ? run.Work.Word : "rehearsal",
+            ["PCMK_KPATCH_PATCH"] = run.IsHandover ? "" : run.Work.Patch?.Name ?? "",
             ["PCMK_KPATCH_VERDICT"] = run.Verdict.Word(),
         });
 

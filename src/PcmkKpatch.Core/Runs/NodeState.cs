@@ -60,7 +60,7 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
     /// The node would take the token now, or waits only for another node. This includes a node that still publishes a
     /// reason which has just ended for the whole cluster.
     /// </summary>
-    public bool IsWaitingForToken => this == Due
+    public bool IsWaitingForToken => this == Due || Word == Verdict.Deferred.Word()
         || (Word is Waiting or NeedsYou && Catalogue.Find(Cause.Split(' ')[0]).EndsForAllNodes);
 
     /// <summary>A patch is due or being installed on the node; null if the state does not tell.</summary>
@@ -69,7 +69,7 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
         _ when Cause == Rehearsal => null,
         // A node only asks for the token if something is due.
         _ when RunPhase is not null || Cause.StartsWith("token.", StringComparison.Ordinal) => true,
-        "due" or Waiting or "refused" or "agent-stopped" or "drain-failed" => true,
+        "due" or Waiting or "refused" or "agent-stopped" or "drain-failed" or "deferred" => true,
         "idle" or "patched" or "rebooted" or "maintained" => false,
         _ => null,
     };

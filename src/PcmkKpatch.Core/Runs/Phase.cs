@@ -23,7 +23,7 @@ public enum Phase
     /// <summary>Waits until no resource is active on the node.</summary>
     Drain,
 
-    /// <summary>Waits until each service on a changed node has run there for soak.</summary>
+    /// <summary>Waits until each service on a changed node has run there for long enough.</summary>
     Trial,
 
     /// <summary>Calls the hook on the drained node.</summary>
@@ -183,6 +183,11 @@ public enum Verdict
 
     /// <summary>The hook has done its work on request, and the node is healthy. It was not rebooted.</summary>
     Maintained,
+
+    /// <summary>
+    /// The node is unchanged, and waits in service for the trial under load. It may have handed its services over.
+    /// </summary>
+    Deferred,
 }
 
 /// <summary>What follows from a verdict.</summary>
@@ -200,7 +205,7 @@ public static class Verdicts
     /// True if no node starts another run until an administrator resumes the rollout. Only failures before the kernel
     /// was changed, which a later run may not have, do not halt it.
     /// </summary>
-    public static bool Halts(this Verdict verdict) => !verdict.IsSuccessOrRehearsed()
+    public static bool Halts(this Verdict verdict) => !verdict.IsSuccessOrRehearsed() && verdict != Verdict.Deferred
         && verdict is not (Verdict.Refused or Verdict.AgentStopped or Verdict.DrainFailed or Verdict.Cancelled);
 
     /// <summary>

@@ -105,6 +105,19 @@ public sealed record Run
     /// <summary>The trial under load for which this run waits, or has waited; null if there is none.</summary>
     public Trial? Trial { get; init; }
 
+    /// <summary>The handover that this node has for its change; null if there was none.</summary>
+    public HandoverNotes? Handover { get; init; }
+
+    [JsonIgnore]
+    public bool IsHandover => Handover?.Run == Id;
+
+    /// <summary>How far that is. Null if there was none, or if it was for another change.</summary>
+    [JsonIgnore]
+    public HandoverStep? HandoverStep => Handover?.Change == TrialSubject.Of(Work) ? Handover?.Step : null;
+
+    /// <summary>If a run for this change was deferred: how long the rest will take.</summary>
+    public TimeSpan? TimeNeeded { get; init; }
+
     /// <summary>How long the run has waited in <see cref="Phase.Trial"/>.</summary>
     public TimeSpan TrialTime { get; init; }
 
@@ -268,9 +281,14 @@ public sealed record Run
     /// with the same kind of work, but at least soak. Otherwise transition_timeout + soak + 10 minutes, or + 30 minutes
     /// if the node leaves the cluster.
     /// </summary>
-    public static TimeSpan Estimate(Policy policy, Run? last, Work next) => IsComparable(policy, last, next)
-        ? TimeSpan.FromTicks(Math.Max(last.TimeTaken!.Value.Ticks, policy.Soak.Ticks))
-        : policy.TransitionTimeout + policy.Soak + TimeSpan.FromMinutes(next.LeavesCluster ? 30 : 10);
+    public static TimeSpan Estimate(Policy policy, Run? last, Work next)
+    {
+        if (last is { TimeNeeded: { } rest, TimeTaken: null, HasReachedKernel: false } && last.Work.IsLike(next))
+            return rest;
+        return IsComparable(policy, last, next)
+            ? TimeSpan.FromTicks(Math.Max(last.TimeTaken!.Value.Ticks, policy.Soak.Ticks))
+            : policy.TransitionTimeout + policy.Soak + TimeSpan.FromMinutes(next.LeavesCluster ? 30 : 10);
+    }
 
     private static bool IsComparable(Policy policy, [NotNullWhen(true)] Run? last, Work next) =>
         last is { TimeTaken: { } time } && last.Work.IsLike(next)

@@ -40,7 +40,7 @@ public enum TrialStep
     /// <summary>They carry services.</summary>
     Carrying,
 
-    /// <summary>They have carried them for soak, and were asked whether they are still healthy.</summary>
+    /// <summary>They have carried them for long enough, and were asked whether they are still healthy.</summary>
     Carried,
 
     /// <summary>They have answered that they are.</summary>
@@ -55,7 +55,7 @@ public sealed record Carrier(string Node, bool CanAnswer, string Boot = "");
 
 /// <summary>
 /// The trial under load (law 12), as the run that waits for it journals it. That run does not change its own node
-/// before the changed nodes have carried their services for soak, and have answered afterwards.
+/// before the changed nodes have carried their services for long enough, and have answered afterwards.
 /// </summary>
 /// <param name="Carriers">The changed nodes.</param>
 /// <param name="Subject">What they have, and the waiting node lacks.</param>
@@ -67,10 +67,16 @@ public sealed record Carrier(string Node, bool CanAnswer, string Boot = "");
 public sealed record Trial(
     IReadOnlyList<Carrier> Carriers, TrialSubject Subject, IReadOnlyList<string> Services, bool IsDrained)
 {
+    /// <summary>The id of the run that has begun it. A later run of that node may continue it.</summary>
+    public string Id { get; init; } = "";
+
     public TrialStep Step { get; init; }
 
     /// <summary>When this step began, since the boot of the waiting node.</summary>
     public TimeSpan Since { get; init; }
+
+    /// <summary>Since when all services are carried, by the same clock.</summary>
+    public TimeSpan CarriedSince { get; init; }
 
     /// <summary>The starts of the services when they began to be carried. A later one was a restart.</summary>
     public IReadOnlyList<string> Starts { get; init; } = [];
@@ -80,6 +86,10 @@ public sealed record Trial(
 
     [JsonIgnore]
     public IReadOnlyList<string> Nodes => [.. Carriers.Select(carrier => carrier.Node)];
+
+    /// <summary>The services are carried or were, and the node waits for that in service.</summary>
+    [JsonIgnore]
+    public bool IsInService => !IsDrained && Step >= TrialStep.Carrying;
 
     /// <summary>The changed nodes have carried services, and have survived that.</summary>
     [JsonIgnore]

@@ -16,6 +16,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
     private readonly OutageWatch _outages = new(ports, worker.Process, worker.Notifier.Sent);
     private StoredCib? _cibBeforeStep;
     private long _lastStart;
+    private string? _startedByHand;
     private int _failures;
     private bool _isTrialExpected;
     private TimeSpan? _doneSince;
@@ -118,12 +119,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         // You typed debug-start during this step. It would fail with a reason that may not apply to it.
         if (step is { ActionRequired: true, Run.Phase: Phase.Acquire } && _process.LastStart != _lastStart)
             return TimeSpan.Zero;
-        if (isByHand && step.EndsDebugStart)
-        {
-            _process.EndDebugStart();
-            _lastStart = _process.LastStart;
-        }
-
+        FollowDebugStart(step, isByHand);
         var notices = _notices.Report(step);
         _publishing.Publish(step);
         _notices.Notify(notices);
@@ -138,6 +134,20 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
 
         _isTrialExpected = step.IsTrialExpected;
         return step.After is { } wait ? WaitLongerIfSlow(wait, _process.Now.Uptime - began) : null;
+    }
+
+    // The standby of a handover stops the agent, and that ends a debug-start. But it asks for the next run, too.
+    private void FollowDebugStart(StepResult step, bool isByHand)
+    {
+        if (isByHand || step.Run?.IsHandover != true)
+            _startedByHand = isByHand ? ports.Host.StartedBy : null;
+        if (isByHand && step.EndsDebugStart)
+            _process.EndDebugStart();
+        else if (!isByHand && _startedByHand is { } name && step is { After: null, Run.Verdict: Verdict.Deferred })
+            _process.ContinueDebugStart(name);
+        else
+            return;
+        _lastStart = _process.LastStart;
     }
 
     // On a slow node a step may take longer than the wait. Then wait as long as it took, to leave time for others. But

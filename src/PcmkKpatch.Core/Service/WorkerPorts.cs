@@ -41,6 +41,10 @@ public interface IWorkerProcess
     /// <summary>From now on, the worker acts as if the cluster had started it.</summary>
     void EndDebugStart();
 
+    /// <summary>The opposite.</summary>
+    /// <param name="startedBy">What <see cref="IHost.StartedBy"/> was.</param>
+    void ContinueDebugStart(string startedBy);
+
     /// <summary>
     /// Has the cluster probe the agent on this node, unless it shows a failed action there already. Does not throw.
     /// </summary>

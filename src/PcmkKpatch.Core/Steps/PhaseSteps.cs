@@ -56,7 +56,7 @@ internal abstract class PhaseSteps(RunContext context)
         Work = run.Work,
         IsRehearsal = run.Rehearsal is not null,
         Drain = run.Drain,
-        HasHadTrial = run.Trial?.Step == TrialStep.Passed,
+        HasHadTrial = run.Trial is { Step: TrialStep.Passed } or { IsInService: true },
     };
 
     // Null if there is none, or if it is unusable.

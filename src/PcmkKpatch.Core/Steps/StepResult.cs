@@ -34,16 +34,16 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     /// <summary>This step is the last of its run, but the worker stays for a trial under load.</summary>
     public bool IsTrialExpected
     {
-        get => field || (After is null && Run is { ExpectsTrial: true });
+        get => field || (After is null && Run is { ExpectsTrial: true } or { Verdict: Verdict.Deferred });
         init;
     }
 
     /// <summary>
-    /// A debug-start begins one run, and is over when that run has released its token. If no run begins before you act,
-    /// debug-start fails, and none may begin later.
+    /// A debug-start is over when a run has released its token, unless that run was deferred. If no run begins before
+    /// you act, debug-start fails, and none may begin later.
     /// </summary>
-    public bool EndsDebugStart =>
-        (ActionRequired && Run?.Phase == Phase.Acquire) || Run?.TokenRelease == TokenRelease.Begun;
+    public bool EndsDebugStart => (ActionRequired && Run?.Phase == Phase.Acquire)
+        || Run is { TokenRelease: TokenRelease.Begun, Verdict: not Verdict.Deferred };
 
     /// <summary>
     /// What the node publishes now. Null for no change. Each change makes the DC abort its current work, and it starts
@@ -164,7 +164,8 @@ public static class StepNotices
                 return (Event.RunStarted, DescribeTask(run));
             if (before.Phase == Phase.Drain
                 && run.Phase is Phase.Trial or Phase.Leave or Phase.Reboot or Phase.Install or Phase.Load
-                    or Phase.Drained or Phase.Verify)
+                    or Phase.Drained or Phase.Verify
+                || (before.Phase == Phase.Drain && run.Verdict == Verdict.Deferred))
                 return (Event.NodeDrained, "the node is drained");
             if (before.Phase == Phase.Parked && run.Phase == Phase.Standby)
                 return (Event.NodeParked, $"{run.Reason}. The services leave {run.Node} now");
@@ -179,8 +180,12 @@ public static class StepNotices
         return (run.Phase == Phase.Parked ? Event.NodeParked : Event.ActionRequired, step.Message);
     }
 
-    private static string DescribeTask(Run run) =>
-        run.Rehearsal is null ? $"the run begins: {run.Work.Describe()}" : "the rehearsal begins";
+    private static string DescribeTask(Run run) => run switch
+    {
+        { Rehearsal: not null } => "the rehearsal begins",
+        { IsHandover: true } => "the handover begins: the node is drained, and returns unchanged",
+        _ => $"the run begins: {run.Work.Describe()}",
+    };
 
     private static Event FindEnd(Run run, StepResult step)
     {
@@ -192,6 +197,8 @@ public static class StepNotices
             return Event.NodeMaintained;
         if (run.Verdict == Verdict.Rehearsed)
             return Event.NodeRehearsed;
+        if (run.Verdict == Verdict.Deferred)
+            return Event.RunDeferred;
         if (step.IsRolloutHalted)
             return Event.RolloutHalted;
         return run.Verdict.Halts() ? Event.RunFailed : Event.RunPostponed;

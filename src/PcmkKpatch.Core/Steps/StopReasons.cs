@@ -122,7 +122,8 @@ internal sealed class StopReasons(
     /// <summary>A fence may be shorter than one poll. And without fencing, a crashed node is only offline.</summary>
     public static Carrier? FindCrashed(Run run, Trial trial, ClusterView view) => trial.Carriers.FirstOrDefault(one =>
         view.Node(one.Node) is { IsLost: true } node
-        && (node.Unclean || node.LastFenced >= run.TokenTaken || (!node.Online && !view.FencingEnabled)));
+        && (node.Unclean || node.LastFenced >= (run.TokenTaken ?? run.Started)
+            || (!node.Online && !view.FencingEnabled)));
 
     // Services move to the changed nodes from the start of the drain, so a crash or a failure counts from then.
     public Ending? FindFailedTrial(Run run, ClusterView view)

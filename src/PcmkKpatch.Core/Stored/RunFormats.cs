@@ -90,8 +90,11 @@ public static class RunFormats
     private static void From7(JsonObject run)
     {
         _ = run.Remove("is_by_hand");
-        Add(run, """ "has_ended_standby": false, "failing_before": [] """);
-        Add(run["trial"], """ "monitor_time": "00:00:00" """);
+        Add(run, """ "has_ended_standby": false, "failing_before": [], "handover": null, "time_needed": null """);
+        if (run["trial"] is not JsonObject trial)
+            return;
+        Add(trial, """ "monitor_time": "00:00:00" """);
+        (trial["id"], trial["carried_since"]) = (run["id"]?.DeepClone(), trial["since"]?.DeepClone());
     }
 
     private static IEnumerable<JsonNode> ListChanges(JsonObject reboot)

@@ -29,6 +29,8 @@ internal sealed class WorkerProcess(NodePorts ports, Func<PacemakerForecast> beg
 
     public void EndDebugStart() => WorkerUnit.NoteStartedBy(WorkerUnit.ByTheCluster);
 
+    public void ContinueDebugStart(string startedBy) => WorkerUnit.NoteStartedBy(startedBy);
+
     // Only once, also if it fails: the notice and "status" report the node in any case.
     public void RequestProbe() => _ = Attempt.Run(() =>
     {

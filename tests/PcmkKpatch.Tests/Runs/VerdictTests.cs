@@ -27,10 +27,11 @@ public sealed class VerdictTests
     [TestCase(Verdict.JournalLost, true, false)]
     [TestCase(Verdict.Rehearsed, false, false)]
     [TestCase(Verdict.Cancelled, false, false)]
+    [TestCase(Verdict.Deferred, false, false)]
     [TestCase(Verdict.Undecided, true, false)]
     public void failures_halt_and_refusals_delay_the_next_run(Verdict verdict, bool halts, bool delays) =>
         Assert.That((verdict.Halts(), verdict.DelaysNextRun()), Is.EqualTo((halts, delays)));
 
     [Test]
-    public void every_verdict_is_tested() => Assert.That(Enum.GetValues<Verdict>(), Has.Length.EqualTo(24));
+    public void every_verdict_is_tested() => Assert.That(Enum.GetValues<Verdict>(), Has.Length.EqualTo(25));
 }

@@ -88,7 +88,15 @@ internal sealed class Story
     /// <summary>Until a run of the first node has ended, with any result.</summary>
     public Story UntilFirstRunEnded() => Until(() => A.Disk.Last is not null, $"a run of {A} ends");
 
-    public Story UntilAllPatched(string what = "all are patched") => Until(() => Ending.AllPatched(World), what);
+    /// <summary>Until the second node waits for its trial without the token.</summary>
+    public Story UntilWaiting() => UntilReported(B, "(trial.probation)");
+
+    /// <summary>Until a run of the node has ended that was not deferred.</summary>
+    public Story UntilResult(SimNode node) => Until(
+        () => node.Disk.Last is { Verdict: not Verdict.Deferred }, $"{node} has a result", TimeSpan.FromHours(1));
+
+    public Story UntilAllPatched(string what = "all are patched") => Until(
+        () => Ending.AllPatched(World), what, TimeSpan.FromMinutes(5) + (World.Nodes.Count * World.Policy.Probation));
 
     /// <summary>Until every run has ended, and what it left behind is reported.</summary>
     public Story UntilEnded(TimeSpan? within = null)

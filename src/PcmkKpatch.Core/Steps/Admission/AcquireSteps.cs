@@ -20,6 +20,8 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
 
     private RecoverySteps RecoverySteps => new(Context);
 
+    private TrialWait TrialWait => new(Context);
+
     private TurnOrder Turns =>
         new(Ports.Host, Ports.Cluster, Ports.Forecast, Ports.Rehearsals, Ports.Updates, Clock);
 
@@ -34,9 +36,12 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         run = run.WithoutBaseline();
         // Our standby stops the agent too. An old CIB that was pushed from a file may have brought it back.
         if (Ports.Host.ReadPolicy() is not { } policy)
+        {
+            run = TrialWait.Forget(run);
             return Ports.Cluster.ReadStandby().IsOurs
                 ? RecoverySteps.EndLostRun(run, token: null, "in the standby of pcmk-kpatch, but without a run")
                 : Stay(StepResult.Done("the agent is stopped on this node"));
+        }
 
         run = run with { Policy = policy };
         new Halts(Ports.Halts).Remember(token);
@@ -53,6 +58,12 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         var due = run.Rehearsal is null ? DueWork.Read(policy, kernel, Ports) : [new DueTask()];
         if (due is [{ Work.IsUndo: true }, ..] && new UndoSteps(Context).EndHalt(run, token) is { } resumed)
             return resumed;
+        run = TrialWait.Resume(run, due);
+        return TrialWait.WaitForEnd(run, token, due) ?? AcquireForTask(run, token, kernel, due);
+    }
+
+    private Outcome AcquireForTask(Run run, Token? token, KernelView kernel, IReadOnlyList<DueTask> due)
+    {
         // A rehearsal, and a run that you start by hand, do not need an allowed rollout.
         var isPrivate = token is null && (run.Rehearsal is not null || Ports.Host.IsDebugStart);
         var checks = PreflightOf(run.With(Work.None), kernel) with
@@ -70,14 +81,18 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
             return Stay(WaitFor(run, ChooseReported(choice, due)));
         if (LateNodes.Find(asked) is { } late)
             return Stay(WaitFor(run, late));
+        if (TrialWait.WaitForOtherNode(run, due) is { } wait)
+            return wait;
         // The gate chooses the patch for the running kernel again.
         var (work, patch) = (chosen.Work.LeavesCluster ? chosen.Work : Work.None, chosen.Work.PatchAlone);
         if (Turns.FindNodeAhead(run.With(work), token, patch, asked.Cluster) is { } ahead)
             return WaitForTurnOf(ahead, run);
         // If the DC still sleeps because of the last release, wait for it here, and not with the token.
         var view = Ports.Cluster.Read();
-        return WaitWhileMoving(run, view) ?? LetBetterNodeBegin(run, token, patch, view)
-            ?? TakeToken(run.With(WithPatch(work, policy)) with { HasPrivateToken = isPrivate }, token, view, due);
+        if ((WaitWhileMoving(run, view) ?? LetBetterNodeBegin(run, token, patch, view)) is { } later)
+            return later;
+        run = TrialWait.TakeOver(run, chosen.Work).With(WithPatch(work, run.Policy));
+        return TakeToken(run with { HasPrivateToken = isPrivate }, token, view, due);
     }
 
     // An update may have been withdrawn during this step, and no other step follows.

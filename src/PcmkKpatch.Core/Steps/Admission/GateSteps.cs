@@ -63,10 +63,14 @@ internal sealed class GateSteps(RunContext context) : PhaseSteps(context)
         run = run.Rehearsal is null ? run : NoteWhatARunWouldMeet(run, warnings, preflight);
         var view = Ports.Cluster.Read();
         run = NoteFailingServices(run, preflight.Cluster);
-        var again = AskAgainIfChanged(run, preflight.Cluster, view)
-            ?? TrialSteps.WaitBeforeDrain(run, view) ?? HookSteps.BeginHook(run);
-        if (again is not null)
-            return again;
+        return AskAgainIfChanged(run, preflight.Cluster, view) ?? TrialSteps.WaitBeforeDrain(run, view)
+            ?? Pass(new HandoverSteps(Context).Choose(run, view), kernel, view, warnings);
+    }
+
+    private Outcome Pass(Run run, KernelView kernel, ClusterView view, List<Issue> warnings)
+    {
+        if (HookSteps.BeginHook(run) is { } hook)
+            return hook;
         if (run.Rehearsal is null && !new PatchKeeper(Ports).PrepareRun(run, kernel))
             return Fail(run, Verdict.Refused, "the patch was removed or replaced after the run had taken the token");
         var text = string.Join("; ", warnings.Select(warning => $"warning: {warning}"));
@@ -120,7 +124,8 @@ internal sealed class GateSteps(RunContext context) : PhaseSteps(context)
     // If only the reboot is refused, the patch for the running kernel does not wait for it. Null if none can be loaded.
     private Outcome? TryWithoutReboot(Run run, KernelView kernel, string why)
     {
-        if (!run.Work.LeavesCluster)
+        // An undo ends the wait for the trial of that patch, so it would only be deferred again.
+        if (!run.Work.LeavesCluster || (run.Work.IsUndo && Ports.Journal.ReadLast()?.Verdict == Verdict.Deferred))
             return null;
         var due = DueWork.Find(reboot: null, Ports.ChoosePatch(run.Policy, kernel.Release), kernel);
         var checks = PreflightOf(run.With(Work.None), kernel) with { NeedsToken = false };

@@ -46,7 +46,9 @@ internal sealed class TurnOrder(
     public string? ChooseNextNode(Run run) => Fact.Try(() =>
     {
         var view = cluster.Read(asksDc: false);
-        return ChooseNextNode(run, view, [.. FindWaiting(run, view, FindOpen(run, view))]);
+        HashSet<string> due = [.. FindWaiting(run, view, FindOpen(run, view))];
+        // Its turn is not over.
+        return run.Verdict == Verdict.Deferred && due.Count > 0 ? run.Node : ChooseNextNode(run, view, due);
     }).OrNull();
 
     // Null if only one is left: if it never took the token, its name would stay there, and decide the next rollout.

@@ -142,6 +142,8 @@ internal sealed class DrainSteps(RunContext context) : PhaseSteps(context)
         if (run.Evacuation == Evacuation.Begun)
             return GoTo(run, Phase.Parked);
         run = run with { DrainRecord = DrainRecord.AfterDrain(run, view, Now, DrainWatch.ReadDowntimes) };
+        if (run.IsHandover)
+            return HandoverSteps.EndDrain(run);
         if (run.Phase == Phase.Drain && TrialSteps.WaitAfterDrain(run, view) is { } wait)
             return wait;
         if (run.Trial is null or { Step: TrialStep.Passed })

@@ -13,6 +13,8 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
 
     private DrainWatch DrainWatch => new(Context);
 
+    private HandoverSteps HandoverSteps => new(Context);
+
     private SteeringSteps SteeringSteps => new(Context);
 
     public Outcome Unstandby(Run run)
@@ -54,8 +56,8 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
         var isLate = Elapsed(run) > run.Policy.ConfirmTimeout;
         if (view.Local is not { Online: true, Pending: false })
             return isLate ? null : Wait(run, Poll, $"waiting until {run.Node} has joined the cluster");
-        if (WaitForPrimaryElsewhere(run, view) is { } stale)
-            return stale;
+        if ((HandoverSteps.WatchReturn(run, view) ?? WaitForPrimaryElsewhere(run, view)) is { } other)
+            return other;
         if (!DrainWatch.IsStatePublished(run, view))
             return Wait(run, ReadBack, "publishing that this node is about to return");
         if (run.Verdict != Verdict.NodeDown || Ports.Host.IsAbortRequested())
@@ -103,8 +105,8 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
         // The standby can reappear after a partition heals, because the other side still had it.
         if (view.Local is { Online: true, Pending: false, Standby: true } && Ports.Cluster.ReadStandby().IsOurs)
             return GoTo(run, Phase.Unstandby);
-        if (TakeStandbyBack(run, view) is { } back)
-            return back;
+        if ((HandoverSteps.WatchReturn(run, view) ?? TakeStandbyBack(run, view)) is { } other)
+            return other;
         if (SteeringSteps.EndSteeringIfIdle(run, view) is { } steered)
             return steered;
         var missing = FindMissing(run, view);
@@ -114,7 +116,7 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
         if (missing is null)
         {
             run = DrainRecord.AfterReturn(run, view, Now, DrainWatch.ReadDowntimes);
-            return WaitForPrimary(run, view) ?? EndConfirm(run, view);
+            return WaitForPrimary(run, view) ?? HandoverSteps.WaitForReplicas(run, view) ?? EndConfirm(run, view);
         }
 
         if (IsOverdue(run))
@@ -131,7 +133,10 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
     // ended. Nothing is promoted before that node is fenced.
     private Outcome? TakeStandbyBack(Run run, ClusterView view)
     {
-        if (!run.HasEndedStandby || run.DrainRecord?.ReturnTime is not null
+        var isCatchingUp = run.IsHandover
+            ? run.Handover!.Step < HandoverStep.Done
+            : run.DrainRecord?.ReturnTime is null;
+        if (!run.HasEndedStandby || !isCatchingUp
             || !view.Nodes.Any(node => node.Unclean && node.Name != run.Node) || !view.QuorumByMembership
             || StaleReplica.Find(run, view, Ports.Forecast) is null
             || !HasToken(run) || Ports.Cluster.ReadStandby().IsOn)
@@ -168,7 +173,7 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
         // A node that has failed in the trial is about to be drained, so its own instances need not return.
         var failed = run.Verdict == Verdict.TrialFailed ? Blame.FindInReason(run.Reason) : null;
         var nodes = view.Nodes.Select(node => node.Name == failed ? node with { Standby = true } : node);
-        var missing = Baseline.Missing(run.ResourceBaseline, view with { Nodes = [.. nodes] });
+        var missing = Baseline.Missing(run.ResourceBaseline, view with { Nodes = [.. nodes] }, mayLag: run.IsHandover);
         return missing.Count > 0 ? string.Join("; ", missing) : null;
     }
 

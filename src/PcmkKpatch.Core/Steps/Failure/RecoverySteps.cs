@@ -23,7 +23,7 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
         var quarantined = Probation.QuarantineAfterBoot(run);
         // It only waited for its turn.
         if (run.Phase == Phase.Acquire)
-            return GoTo(run, Phase.Acquire);
+            return GoTo(new TrialWait(Context).Forget(run), Phase.Acquire);
         return cause switch
         {
             BootCause.PlannedReboot => ContinueAfterPlannedReboot(run, before.HealthBaseline),

@@ -18,8 +18,14 @@ internal static class Refuge
         if (isLeaving && view.FindOthersInService().All(node => changed.Contains(node.Name)))
             return [];
         var resources = view.Resources.Where(resource => resource is { IsClone: false, Bundle: null })
-            .Where(resource => run.ResourceBaseline.GetValueOrDefault(resource.Id)?.Nodes.Contains(run.Node) == true)
+            .Where(resource => IsOnItsWay(resource, run, view))
             .GroupBy(resource => ServiceMap.NameOf(resource, isPromoted: false)).Where(group => group.Key is not null);
         return [.. resources.SelectMany(_ => changed, (group, node) => new Ban(group.First().Id, node))];
     }
+
+    // A node that waits in service has none of its own to take back. Only those of a crashed node move then.
+    private static bool IsOnItsWay(ResourceView resource, Run run, ClusterView view) =>
+        run is { Evacuation: Evacuation.None, Trial.IsDrained: false }
+            ? resource.Nodes.Any(node => view.Node(node) is { Unclean: true })
+            : run.ResourceBaseline.GetValueOrDefault(resource.Id)?.Nodes.Contains(run.Node) == true;
 }

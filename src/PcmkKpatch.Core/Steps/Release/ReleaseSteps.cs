@@ -22,7 +22,7 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
         if (Ports.Cluster.ReadStandby().IsOurs)
             return GoTo(run, Phase.Unstandby);
         if (run.Steering != Steering.None)
-            return SteeringSteps.EndSteering(run);
+            return SteerInService(run) ?? SteeringSteps.EndSteering(run);
         if (run.Hook is { IsOver: false })
             return GoTo(run, Phase.AfterReturn);
         if (AskChanges(run.Work, steps => steps.PrepareRelease(run)) is { } step)
@@ -49,6 +49,22 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
         }
 
         return EndRun(run, token);
+    }
+
+    // A changed node has crashed while this one waited in service, and its services must not go to another changed one.
+    // Only the holder of the token steers. Null if there is nothing to wait for.
+    private Outcome? SteerInService(Run run)
+    {
+        if (run is not { Verdict: Verdict.TrialFailed, Trial.IsDrained: false } || Elapsed(run) > run.ConfirmLimit)
+            return null;
+        var view = Ports.Cluster.Read(asksDc: run.Steering == Steering.On);
+        if (run.Steering == Steering.On)
+            return SteeringSteps.EndSteeringIfIdle(run, view) ?? Wait(run, Poll, "the services are moving");
+        if (!view.Nodes.Any(node => node.Unclean))
+            return null;
+        if (Ports.Tokens.Read() is { State: TokenState.Free } free)
+            _ = Ports.Tokens.Swap(free, Token.Held(run.Node, run.Id, run.Boot, Now.Wall, run.UseOfToken(), ""));
+        return HasToken(run) ? SteeringSteps.Steer(run) : null;
     }
 
     private static bool MayChangeToken(Run run, Token? token)
@@ -143,9 +159,9 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
         return before is not null && KernelRelease.IsNewer(before, than: kernel) ? before : kernel;
     }
 
-    // The run changed the kernel and failed, and could not write that into the token yet.
-    private static bool HasUnreportedFailure(Run run) =>
-        run is { TokenRelease: not TokenRelease.Begun, HasReachedKernel: true } && run.Verdict.Halts();
+    // The run changed the kernel and failed, or a trial has failed, and it could not write that into the token yet.
+    private static bool HasUnreportedFailure(Run run) => run.TokenRelease != TokenRelease.Begun
+        && (run.Verdict == Verdict.TrialFailed || (run.HasReachedKernel && run.Verdict.Halts()));
 
     // The next node will try under load what this run has put on its node.
     private bool AwaitsTrial(Run run, bool onlyFirst) => TrialSubject.Of(run.Work) is { } wanted

@@ -4,23 +4,27 @@ using static PcmkKpatch.Core.Steps.RunTimes;
 namespace PcmkKpatch.Core.Steps;
 
 /// <summary>
-/// The trial under load (law 12), on the node that waits for it. If its drain moves services, it waits drained and
-/// unchanged, ready to take them back. If not, it waits before its drain, and then passes the gate again. TrialWatch is
-/// the other side.
+/// The trial under load (law 12), on the node that waits for it. If its drain moves services, it has a handover, or
+/// waits drained and unchanged, ready to take them back. If not, it waits before its drain, and then passes the gate
+/// again. TrialWatch is the other side.
 /// </summary>
 internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
 {
     // A changed node runs your health_check before it answers.
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromMinutes(2);
 
+    private TrialWait TrialWait => new(Context);
+
     // The gate is open. Null if the drain may begin.
     public Outcome? WaitBeforeDrain(Run run, ClusterView view)
     {
+        if (run.IsHandover)
+            return null;
         bool WillMove() => ServiceMap.Of(view).FindArrivals(Ports.Forecast.Drain(run.Node)).Any();
         var planned = PlanTrial(run, view, WillMove);
         if (planned != run.Trial)
             return AtOnce(run with { Trial = planned });
-        return planned is { Step: TrialStep.Watched, IsDrained: false }
+        return planned is { Step: TrialStep.Watched or TrialStep.Carrying, IsDrained: false }
             ? GoTo(run with { FailureBaseline = view.Failures }, Phase.Trial)
             : null;
     }
@@ -56,14 +60,18 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
         var hasTrials = run.Policy.HasTrials(run.Work.LeavesCluster);
         var load = new ServiceLoad(view, nodes).List();
         var isUntried = hasTrials && load.Except(passed?.Services ?? []).Any() && !planner.HasPassed(subject, load);
-        var isDrained = hasTrials && willMove();
+        var isDrained = hasTrials && (willMove() || (isUntried && run.HandoverStep == HandoverStep.Failed));
         if (!isUntried && !isDrained && (passed is not null || !planner.IsSoakOwed(run.Node, subject)))
             return null;
-        if (run.Trial is { Step: TrialStep.Watched } same && same.Subject == subject && same.Nodes.SequenceEqual(nodes))
+        var same = run.Trial is { } own && own.Subject == subject && own.Nodes.SequenceEqual(nodes) ? own : null;
+        if (same is { Step: TrialStep.Watched })
             return same.IsDrained == isDrained ? same : same with { IsDrained = isDrained };
+        // It has waited between two runs.
+        if (same is { Step: TrialStep.Carrying } && !isDrained)
+            return same;
         List<Carrier> carriers = [.. nodes.Select(node => new Carrier(node, TrialPlanner.CanAnswer(view, node)))];
         var step = carriers.Exists(carrier => carrier.CanAnswer) ? TrialStep.Asked : TrialStep.Watched;
-        return new Trial(carriers, subject, load, isDrained) { Step = step, Since = Now.Uptime };
+        return new Trial(carriers, subject, load, isDrained) { Id = run.Id, Step = step, Since = Now.Uptime };
     }
 
     // No service moves before the changed nodes are on probation, and watch themselves. The gate is asked again then.
@@ -91,32 +99,21 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
     private Outcome ContinueTrial(Run run, ClusterView view)
     {
         var trial = run.Trial!;
-        var answers = Ask(run, trial);
-        foreach (var (node, _, boot) in trial.Carriers)
-        {
-            if (answers.GetValueOrDefault(node) is not { } answer)
-                continue;
-            if (answer.Problem is { } problem)
-                return Fail(run, Ending.OfTrial(trial, node, "became unhealthy", problem));
-            if (!answer.HasSubject || (boot.Length > 0 && answer.Boot != boot))
-                return Fail(run, Verdict.Refused, $"{node} has rebooted, or does not have {trial.Subject} any more");
-        }
-
+        var question = TrialQuestion.Of(run);
+        var needsAnswer = trial.Step is TrialStep.Asked or TrialStep.Carried;
+        var answers = new TrialTalk(Ports.Trials).Ask(run, question, needsAnswer);
+        // No later run continues such a trial.
+        if (TrialTalk.FindEnd(trial, answers) is { } end)
+            return Fail(run with { Trial = trial with { Step = TrialStep.Watched } }, end);
         // You may have stopped the agent there meanwhile.
-        var silent = trial.Carriers.Where(carrier => answers.GetValueOrDefault(carrier.Node)?.Id != IdOf(trial))
+        var silent = trial.Carriers.Where(carrier => answers.GetValueOrDefault(carrier.Node)?.Id != question.Id)
             .ToLookup(carrier => carrier.CanAnswer && TrialPlanner.CanAnswer(view, carrier.Node), one => one.Node);
         if (trial.Step == TrialStep.Asked)
             return silent[true].FirstOrDefault() is { } late ? WaitForAnswer(run, late) : BeginToWatch(run, answers);
         var carried = new ServiceLoad(view, trial.Nodes);
         var load = carried.List();
-        // You may move or enable services. Each needs the whole time.
         if (trial.Step == TrialStep.Watched || load.Except(trial.Services).Any())
-        {
-            // One that is being restarted is missing for a moment, so the list only grows.
-            var services = trial.Step == TrialStep.Watched ? load : [.. trial.Services.Union(load)];
-            return AtStep(run, trial with { Services = services, Starts = ReadStarts(carried) }, TrialStep.Carrying);
-        }
-
+            return AtOnce(run with { Trial = TrialWait.BeginToCarry(trial, carried) });
         if (trial.Step == TrialStep.Carrying)
             return Carry(run, trial, carried);
         var open = silent[true].Concat(silent[false].Where(node => !HasSurvivedSilently(run, node)));
@@ -124,26 +121,6 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
             return WaitForAnswer(run, first);
         return RepeatAfterRestart(run, carried) ?? EndTrial(run with { Trial = trial with { Services = load } }, view);
     }
-
-    // Each step that waits for answers has a new question. Returns the last answer of each node to this run.
-    private Dictionary<string, TrialAnswer> Ask(Run run, Trial trial)
-    {
-        var messages = Ports.Trials.ReadMessages();
-        var asked = messages.GetValueOrDefault(run.Node, "");
-        var isLast = trial.Step == TrialStep.Carried && run.Policy.Soak > TimeSpan.Zero;
-        var question = new TrialQuestion(run.Id, IdOf(trial), trial.Nodes, trial.Subject, isLast)
-        {
-            FailingBefore = run.FailingBefore,
-        }.Text;
-        var isNew = trial.Step is TrialStep.Asked or TrialStep.Carried && asked != question;
-        // An attribute daemon that is restarted may forget it.
-        if (isNew || asked.Length == 0)
-            Ports.Trials.Send(question);
-        return messages.Select(message => (Node: message.Key, Answer: TrialAnswer.Parse(message.Value)))
-            .Where(one => one.Answer?.Run == run.Id).ToDictionary(one => one.Node, one => one.Answer!);
-    }
-
-    private static string IdOf(Trial trial) => trial.Since.Ticks.ToString();
 
     private Outcome AtStep(Run run, Trial trial, TrialStep step) =>
         AtOnce(run with { Trial = trial with { Step = step, Since = Now.Uptime } });
@@ -175,7 +152,9 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
 
     private Outcome Carry(Run run, Trial trial, ServiceLoad carried)
     {
-        var left = run.Policy.Soak - (Now.Uptime - trial.Since);
+        var left = TrialWait.FindTimeLeft(run, run.Work);
+        if (left > run.Policy.Soak)
+            return GoTo(TrialWait.Defer(run), Phase.Release);
         if (left > TimeSpan.Zero)
         {
             var message = $"waiting until {trial.Describe()} for {Seconds(run.Policy.Soak)}";
@@ -215,7 +194,11 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
         return next with { Message = $"the trial is over: {passed.Describe()}" };
     }
 
-    public static TimeSpan FindStepLimit(Run run, Trial trial) => trial.Step switch
+    // A trial may have begun in an earlier run.
+    public static TimeSpan FindLimit(Run run) =>
+        Enumerable.Max([run.Trial!.Since - run.PhaseSince, TimeSpan.Zero]) + FindStepLimit(run, run.Trial);
+
+    private static TimeSpan FindStepLimit(Run run, Trial trial) => trial.Step switch
     {
         TrialStep.Asked => run.Policy.ConfirmTimeout,
         TrialStep.Carrying => run.Policy.Soak + s_answerTimeout,

@@ -8,6 +8,8 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
 {
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan s_pollBetweenRuns = TimeSpan.FromSeconds(10);
+
     // After its run, the worker waits this long for questions. A later one has to wait until the agent's monitor starts
     // a worker.
     private static readonly TimeSpan s_untilAsked = TimeSpan.FromMinutes(1);
@@ -37,7 +39,23 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
             return s_poll;
         }
 
-        return token is { State: TokenState.Free } && IsExpected() ? s_poll : null;
+        return token is { State: TokenState.Free } && IsExpected() && StepBetweenRuns(policy) is null ? s_poll : null;
+    }
+
+    /// <summary>Answers a node that waits without the token. This one may begin a run meanwhile.</summary>
+    /// <returns>When to look again. Null if no node waits for this one.</returns>
+    public TimeSpan? StepBetweenRuns(Policy policy)
+    {
+        // That node has asked with the token first.
+        if (ports.Trials.ReadNotes() is null)
+            return null;
+        var messages = ports.Trials.ReadMessages();
+        var question = TrialQuestion.FindBetweenRuns(messages, Now.Wall).Select(one => one.Question)
+            .FirstOrDefault(one => one.Nodes.Contains(ports.Host.Node));
+        if (question is null)
+            return null;
+        Answer(question, messages.GetValueOrDefault(ports.Host.Node, ""), policy, ports.Kernel.Read());
+        return s_pollBetweenRuns;
     }
 
     /// <summary>Another node is still to get this, and may ask. If the cluster cannot be read, that may be.</summary>
@@ -62,8 +80,9 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
         if (answer.HasSubject)
         {
             var before = ports.Trials.ReadNotes();
-            var notes = before?.Run == question.Run ? before : Begin(question, before, policy, kernel);
-            var isNew = TrialAnswer.Parse(sent) is not { } last || (last.Run, last.Id) != (question.Run, question.Id);
+            var notes = before?.Run == question.Trial ? before : Begin(question, before, policy, kernel);
+            var last = TrialAnswer.Parse(sent);
+            var isNew = (last?.Run, last?.Id) != (question.Run, question.Id);
             notes = question.IsLast && notes.Checked != question.Id ? CheckServices(notes, question, policy) : notes;
             var isEarly = question.IsLast && Now.Uptime < notes.NotBefore;
             var (checkedNotes, isKnown) = CheckHealth(notes, kernel, isNew && !isEarly ? policy.HealthCheck : null);
@@ -72,10 +91,20 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
             if (checkedNotes.Problem is null && (!isKnown || isEarly))
                 return;
             answer = answer with { Problem = checkedNotes.Problem };
+            if (question.AsksForReplicas && answer.Problem is null)
+                answer = answer with { IsReplicaBehind = IsReplicaBehind(policy, kernel) };
         }
 
         if (answer.Text != sent)
             ports.Trials.Send(answer.Text);
+    }
+
+    // The same evidence as before a drain of this node (law 16).
+    private bool IsReplicaBehind(Policy policy, KernelView kernel)
+    {
+        var evidence = new ReplicaEvidence(ports, ports.Cluster.Read(asksDc: false), ports.Host.Node, policy, Now.Wall);
+        return evidence.Check().Any() || (evidence.MayRestOnGateCommand
+            && ports.Host.RunGateCommand(policy.GateCommand!, kernel.Release, null) is not null);
     }
 
     // The probation may have ended, because you have rebooted the node, or because no other node had the patch then.
@@ -90,7 +119,7 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
         // The kernel reports many errors only once. So those count that it has reported since it was last watched.
         if (FindLastBaseline(question.Subject, earlier) is { } last)
             baseline = last with { FailedUnits = baseline.FailedUnits, LastCorosyncPause = baseline.LastCorosyncPause };
-        return new TrialNotes(question.Run, question.Subject, baseline, Problem: null);
+        return new TrialNotes(question.Trial, question.Subject, baseline, Problem: null);
     }
 
     // What has halted the rollout before does not count again, because you have resumed it.

@@ -14,7 +14,9 @@ internal sealed class CompleteCluster(World world) : Law(world)
 
     public override void TokenChanges(SimNode node, Partition partition, Token from, Token to)
     {
-        if (from.State == TokenState.Free && to.State == TokenState.Held)
+        // After a failed trial, it is only taken to steer the services of the crashed node, and to halt the rollout.
+        var isForHalt = node.Disk.Journal is { Phase: Phase.Release, Verdict: Verdict.TrialFailed };
+        if (from.State == TokenState.Free && to.State == TokenState.Held && !isForHalt)
             Check(node, partition, "takes the token");
     }
 

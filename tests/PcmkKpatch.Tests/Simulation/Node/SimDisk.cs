@@ -26,6 +26,9 @@ internal sealed class SimDisk
     /// <summary>The runs that have ended, the newest first.</summary>
     public List<Run> History { get; } = [];
 
+    /// <summary>The same without the deferred runs.</summary>
+    public IEnumerable<Run> Results => History.Where(run => run.Verdict != Verdict.Deferred);
+
     /// <summary>The rehearsals of this node. The last one comes first.</summary>
     public IReadOnlyList<Run> Rehearsed { get; set; } = [];
 

@@ -156,6 +156,8 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
 
     void IWorkerProcess.EndDebugStart() => node.Runtime.NoteStart(isByHand: false);
 
+    void IWorkerProcess.ContinueDebugStart(string startedBy) => node.Runtime.NoteStart(isByHand: true);
+
     // At boot, systemd has the start of the cluster in its queue.
     bool IWorkerProcess.MayClusterRun() => node.Partition is not null || Now.Uptime <= Timing.ClusterStart;
 

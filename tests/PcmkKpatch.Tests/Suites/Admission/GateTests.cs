@@ -320,7 +320,7 @@ public sealed class GateTests
             _ => { });
 
         story.World.Admin.ClearHold(story.B);
-        story.Until(() => story.B.Disk.Last is not null, "its run ends");
+        story.UntilResult(story.B);
 
         Assert.That(story.B.Disk.Last!.Verdict, Is.EqualTo(verdict));
         Assert.That(

@@ -81,12 +81,12 @@ public sealed class ApprovedTests
         story.World.Nodes.ForEach(node => node.Packages.Offered["app"] = "3");
         Give(story, File(story, patch: 1, app: "2"));
 
-        story.World.Run(TimeSpan.FromMinutes(15));
+        story.World.Run(TimeSpan.FromMinutes(35));
 
         Assert.That(story.World.Nodes.Select(node => node.Packages.Installed),
             Is.All.EquivalentTo(new[] { SimPackages.Package("app", "2"), SimPackages.Package("lib", "1") }));
         Assert.That(InForce(story), Is.All.EqualTo(SimDisk.Patch(1).Name));
-        Assert.That(story.World.Nodes.Select(node => (node.Disk.History.Count, node.Worker.Runs)),
+        Assert.That(story.World.Nodes.Select(node => (node.Disk.Results.Count(), node.Worker.Runs)),
             Is.All.EqualTo((1, false)));
     }
 

@@ -15,7 +15,8 @@ public sealed class ComebackTests
     {
         var story = Rebooting(nodes);
         story.A.BootObstacles = [s_locked];
-        story.UntilReported(story.A, "reboot.passphrase");
+        story.Until(
+            () => story.A.Worker.LastMessage.Contains("reboot.passphrase"), "it is named", TimeSpan.FromHours(1));
         story.World.Run(TimeSpan.FromMinutes(30));
         Assert.That(story.A.BootCount, Is.EqualTo(1));
 

@@ -15,9 +15,18 @@ public sealed class RolloutNoticeTests
     ];
 
     [Test]
+    public void a_handover_has_notices_of_its_own()
+    {
+        var story = new Story(new WorldOptions { Nodes = 2 }).UntilEnded();
+
+        Event[] handover = [Event.RunStarted, Event.NodeDrained, Event.RunDeferred];
+        Assert.That(EventsOf(story.B), Is.EqualTo([.. handover, .. s_good, Event.RolloutFinished]));
+    }
+
+    [Test]
     public void a_successful_rollout_sends_all_its_notices()
     {
-        var story = new Story();
+        var story = new Story(Timing.Policy with { Probation = Timing.Policy.Soak });
 
         story.UntilEnded();
 

@@ -11,7 +11,7 @@ public sealed class RunRecordTests
     [Test]
     public void a_successful_run_records_each_phase_once_and_the_moved_resources()
     {
-        var story = new Story();
+        var story = new Story(Timing.Policy with { Probation = Timing.Policy.Soak });
         story.UntilEnded();
 
         var ended = story.World.Nodes.Select(node => node.Disk.Last!).ToList();

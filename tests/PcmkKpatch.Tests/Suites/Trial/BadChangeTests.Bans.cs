@@ -83,23 +83,25 @@ public sealed partial class BadChangeTests
     }
 
     [Test]
-    public void one_notice_names_a_service_that_does_not_return_after_a_crash([Values] bool returns)
+    public void one_notice_names_a_service_that_does_not_return_after_a_crash(
+        [Values] bool returns, [Values] bool isDrained)
     {
-        var (story, _) = Begin(nodes: 2, Change.Patch, "app", Harm.Crash, seconds: 20);
+        var (story, _) = Begin(2, Change.Patch, "app", Harm.Crash, seconds: 20, isDrained ? s_drained : s_policy);
         story.Until(() => !story.A.PoweredOn, "it crashes", s_long);
         if (!returns)
             story.World.Cluster.Resources.WillNotStart.Add(("db", null));
 
         story.World.Run(TimeSpan.FromMinutes(20));
 
-        var notices = story.B.Worker.Notices.Where(notice => notice.Why.Contains("db is down (cluster.outage)"));
+        var notices = story.B.Worker.Notices.Where(notice => notice.Why.Contains("(cluster.outage)"));
         Assert.That(notices.Count(), Is.EqualTo(returns ? 0 : 1));
+        Assert.That(notices.Select(notice => notice.Why), Has.All.StartWith("db "));
     }
 
     // The service app has failed in its trial, and its old node is about to take it back.
     private static (Story Story, SimNode Writer, SimNode Banned) UntilBanned(int nodes)
     {
-        var (story, _) = Begin(nodes, Change.Patch, "app", Harm.Die, seconds: 20);
+        var (story, _) = Begin(nodes, Change.Patch, "app", Harm.Die, seconds: 20, s_drained);
         var all = story.World.Nodes;
         story.Until(() => all.Exists(node => node.KeptAway.Count > 0), "a service is kept away", s_long);
         return (story, story.World[story.Token.Node], all.First(node => node.KeptAway.Count > 0));

@@ -9,7 +9,7 @@ public sealed partial class BadChangeTests
     [Test]
     public void a_node_keeps_its_services_until_another_one_can_run_them_all()
     {
-        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20, s_drained);
         story.UntilPhase(story.B, Phase.Trial);
         story.World.Admin.Configure("pins db", c => c with { Bans = [("db", "nodeb")] });
 
@@ -24,7 +24,7 @@ public sealed partial class BadChangeTests
     [Test]
     public void a_node_with_a_full_disk_says_why_its_services_stay_and_they_leave_when_it_can_write()
     {
-        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20);
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Warn, seconds: 20, s_drained);
         story.UntilPhase(story.B, Phase.Trial);
         story.World.Admin.Configure("pins db", c => c with { Bans = [("db", "nodeb")] });
         story.AtPhase(story.A, Phase.Parked, _ => story.A.FailingTool = ("Journal.Write", TimeSpan.MaxValue));

@@ -8,6 +8,10 @@ namespace PcmkKpatch.Tests.Suites;
 public sealed partial class BadChangeTests
 {
     private static readonly Policy s_policy = Parameters.Defaults with { Order = Timing.Policy.Order };
+
+    // There is no handover, so a node whose drain moves services waits drained.
+    private static readonly Policy s_drained = s_policy with { Probation = s_policy.Soak };
+
     private static readonly TimeSpan s_long = TimeSpan.FromHours(1);
 
     public enum Change
@@ -27,6 +31,26 @@ public sealed partial class BadChangeTests
         story.Until(() => story.Token.State is TokenState.Halted or TokenState.Parked, "it stops", s_long);
 
         ExpectRefuge(story, bad, service, isParked: (change, harm) != (Change.Patch, Harm.Crash));
+    }
+
+    [Test]
+    public void also_if_that_node_waits_drained([Values(2, 4)] int nodes, [Values] Change change, [Values] Harm harm)
+    {
+        var (story, bad) = Begin(nodes, change, "app", harm, seconds: 20, s_drained);
+
+        story.Until(() => story.Token.State is TokenState.Halted or TokenState.Parked, "it stops", s_long);
+
+        ExpectRefuge(story, bad, "app", isParked: (change, harm) != (Change.Patch, Harm.Crash));
+    }
+
+    [Test]
+    public void a_harm_that_only_comes_after_the_soak_is_found_too([Values] Change change, [Values] Harm harm)
+    {
+        var (story, bad) = Begin(nodes: 2, change, "app", harm, seconds: 500);
+
+        story.Until(() => story.Token.State is TokenState.Halted or TokenState.Parked, "it stops", s_long);
+
+        ExpectRefuge(story, bad, "app", isParked: (change, harm) != (Change.Patch, Harm.Crash));
     }
 
     [Test]
@@ -76,7 +100,7 @@ public sealed partial class BadChangeTests
     [TestCase(Phase.Pause, Verdict.Unhealthy)]
     public void a_quarantine_ends_the_run_of_another_node(Phase phase, Verdict verdict)
     {
-        var (story, _) = Begin(3, Change.Patch, "nothing", Harm.Crash, 0, s_policy with { Pause = s_policy.Soak });
+        var (story, _) = Begin(3, Change.Patch, "nothing", Harm.Crash, 0, s_drained with { Pause = s_policy.Soak });
         var patch = SimDisk.Patch(1);
         story.AtPhase(story.B, phase, world =>
             world.Cluster.Publish(story.A, new Quarantine("nodea", "before", patch.Name, patch.BuildId, default)));
@@ -89,7 +113,7 @@ public sealed partial class BadChangeTests
     [Test]
     public void a_monitor_that_the_cluster_has_run_meanwhile_is_not_run_by_hand()
     {
-        var (story, _) = Begin(nodes: 2, Change.Patch, "nothing", Harm.Die, seconds: 0);
+        var (story, _) = Begin(nodes: 2, Change.Patch, "nothing", Harm.Die, seconds: 0, s_drained);
         story.World.Cluster.Resources.TimeToMonitorByHand = TimeSpan.FromSeconds(20);
         story.World.Cluster.Resources.MonitorTimeout = TimeSpan.FromSeconds(5);
 
@@ -127,7 +151,7 @@ public sealed partial class BadChangeTests
     [Test]
     public void a_service_that_dies_is_noticed_although_its_monitor_comes_after_the_soak([Values] bool byHand)
     {
-        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Die, seconds: 20);
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Die, seconds: 20, s_drained);
         story.World.Cluster.Resources.MonitorInterval = TimeSpan.FromMinutes(4);
         story.World.Cluster.Resources.CanBeMonitoredByHand = byHand;
 

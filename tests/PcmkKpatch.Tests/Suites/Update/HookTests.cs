@@ -15,11 +15,13 @@ public sealed class HookTests
     {
         var story = new Story(Parameters.Defaults with { Hook = SimHook.Path, Drain = drain }).UntilEnded();
 
-        Assert.That(story.World.Nodes.Select(CallsOf), Is.All.EqualTo(All));
-        Assert.That(story.A.Hook.Calls.Select(call => call.Variables["PCMK_KPATCH_VERDICT"]),
+        Assert.That(story.World.Nodes.SelectMany(CallsOfEachRun), Is.All.EqualTo(All));
+        Assert.That(story.World.Nodes.Select(node => CallsOfEachRun(node).Count()), Is.All.Positive);
+        var first = story.World.Nodes.MinBy(node => node.Disk.Last!.Ended)!;
+        Assert.That(first.Hook.Calls.Select(call => call.Variables["PCMK_KPATCH_VERDICT"]),
             Is.EqualTo(["undecided", "undecided", "patched", "patched"]));
-        Assert.That(story.A.Hook.Calls[0].Variables["PCMK_KPATCH_PATCH"], Is.EqualTo(story.A.Disk.Last!.Patch!.Name));
-        Assert.That(story.A.Worker.Notices.Count(notice => notice.Event == Event.RunStarted), Is.EqualTo(1));
+        Assert.That(first.Hook.Calls[0].Variables["PCMK_KPATCH_PATCH"], Is.EqualTo(first.Disk.Last!.Patch!.Name));
+        Assert.That(first.Worker.Notices.Count(notice => notice.Event == Event.RunStarted), Is.EqualTo(1));
     }
 
     [Test]
@@ -182,9 +184,10 @@ public sealed class HookTests
         var story = Requested(kind, Parameters.Defaults with { Hook = SimHook.Path }).UntilEnded();
 
         var nodes = story.World.Nodes;
-        Assert.That(nodes.Select(node => (node.Disk.Last!.Verdict, node.BootCount, CallsOf(node))),
-            Is.All.EqualTo((verdict, boots, All)));
-        Assert.That(story.A.Hook.Calls.Select(call => call.Variables["PCMK_KPATCH_TASK"]), Is.All.EqualTo("request"));
+        Assert.That(nodes.Select(node => (node.Disk.Last!.Verdict, node.BootCount)), Is.All.EqualTo((verdict, boots)));
+        Assert.That(nodes.SelectMany(CallsOfEachRun), Is.All.EqualTo(All));
+        Assert.That(TasksOf(nodes.MinBy(node => node.Disk.Last!.Ended)!), Is.EqualTo(["request"]));
+        Assert.That(nodes.Select(TasksOf), Has.Some.EqualTo((string[])["rehearsal", "request"]));
         Assert.That(story.World.Admin.Updates.Request, Is.Null);
         Assert.That(nodes.Count(node => node.Disk.Last!.Trial is { IsTried: true }), Is.EqualTo(2));
     }
@@ -210,7 +213,7 @@ public sealed class HookTests
 
         story.UntilEnded();
 
-        var runs = story.World.Nodes.Select(node => node.Disk.History.Single(run => run.Update is not null))
+        var runs = story.World.Nodes.Select(node => node.Disk.Results.Single(run => run.Update is not null))
             .Select(run => (run.Node, run.Work.Kernel, run.Trial?.Subject.Kernel));
         Assert.That(runs, Is.EqualTo(new (string, string, string?)[]
         {
@@ -270,6 +273,12 @@ public sealed class HookTests
 
         Assert.That(story.World.Admin.Updates.Request!.Reason, Does.Contain("(update.no-hook)"));
     }
+
+    private static IEnumerable<string> CallsOfEachRun(SimNode node) => node.Hook.Calls
+        .GroupBy(call => call.Variables["PCMK_KPATCH_RUN"], call => call.Argument).Select(run => string.Join(' ', run));
+
+    private static IEnumerable<string> TasksOf(SimNode node) =>
+        node.Hook.Calls.Select(call => call.Variables["PCMK_KPATCH_TASK"]).Distinct();
 
     private static string CallsOf(SimNode node) => string.Join(' ', node.Hook.Calls.Select(call => call.Argument));
 

@@ -264,16 +264,18 @@ public sealed class UndoTests
         var story = new Story();
         var failed = FailTrial(story.World);
         story.World.Admin.Updates.Undo();
+        Phase? afterStep = null;
 
         var edit = new Once((_, call) => call.Port == "Token.Swap" && call.Node == failed, (world, _) =>
         {
             world.Admin.EditToken(null);
+            world.After(TimeSpan.Zero, () => afterStep = failed.Disk.Journal!.Phase);
             return Fault.None;
         });
         story.World.Faults = edit;
 
         story.Until(() => edit.Happened, "the token is deleted");
-        Assert.That(failed.Disk.Journal!.Phase, Is.EqualTo(Phase.Parked));
+        Assert.That(afterStep, Is.EqualTo(Phase.Parked));
         ExpectAllBack(story);
     }
 

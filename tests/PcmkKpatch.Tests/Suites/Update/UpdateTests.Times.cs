@@ -29,8 +29,8 @@ public sealed partial class UpdateTests
 
         story.World.Nodes.ForEach(node => node.Disk.Installed = SimDisk.Patch(1));
 
-        story.Until(() => story.World.Nodes.TrueForAll(node => node.Disk.Last is not null), "all are patched");
-        var (first, second) = (story.A.Disk.Last!, story.B.Disk.Last!);
+        story.Until(() => story.World.Nodes.TrueForAll(node => node.Disk.Results.Any()), "all are patched");
+        var (first, second) = (story.A.Disk.Last!, story.B.Disk.History.MinBy(run => run.Started)!);
         Assert.That(second.TokenTaken - first.Ended, Is.InRange(TimeSpan.Zero, TimeSpan.FromSeconds(45)));
         Assert.That(story.World.Nodes.Select(node => (node.BootCount, node.Disk.Last!.Verdict)),
             Is.All.EqualTo((1, Verdict.Patched)));

@@ -18,7 +18,7 @@ public sealed partial class UpdateTests
         Assert.That(all.Select(node => node.Packages.Installed), Has.All.Contain(s_newApp));
         Assert.That(all.Select(node => node.Kernel.Running), Is.All.EqualTo(SimKernel.NewerRelease));
         Assert.That(all.Select(node => node.Disk.Boot.DefaultKernel), Is.All.EqualTo(SimKernel.NewerRelease));
-        Assert.That(all.Select(node => node.Disk.History.Single().Verdict), Is.All.EqualTo(Verdict.Patched));
+        Assert.That(all.Select(node => node.Disk.Results.Single().Verdict), Is.All.EqualTo(Verdict.Patched));
         Assert.That(all.Select(node => (node.BootCount, node.LastFenced)), Is.All.EqualTo((2, (DateTimeOffset?)null)));
         Assert.That(all.Select(node => (node.Packages.HasFolder, node.Packages.List)), Is.All.EqualTo((false, "")));
         Assert.That(story.World.Admin.Updates.Request, Is.Null);
