@@ -50,11 +50,14 @@ public sealed record TrialQuestion(
         && question.Nodes.Contains(node) ? question : null;
 
     /// <summary>The nodes that wait without the token, and their questions.</summary>
+    /// <param name="messages">The attribute of each node.</param>
+    /// <param name="readCluster">A worker that was stopped may have left its question. Its state tells that.</param>
+    /// <param name="now">The time.</param>
     public static IEnumerable<(string Node, TrialQuestion Question)> FindBetweenRuns(
-        IReadOnlyDictionary<string, string> messages, DateTimeOffset now) =>
+        IReadOnlyDictionary<string, string> messages, Func<ClusterView> readCluster, DateTimeOffset now) =>
         from message in messages.OrderBy(message => message.Key, StringComparer.Ordinal)
         let question = Parse(message.Value)
-        where question?.Until > now
+        where question?.Until > now && NodeState.Parse(readCluster().Node(message.Key)?.State ?? "").IsDue != false
         select (message.Key, question);
 
     /// <summary>Null if the text is no question.</summary>

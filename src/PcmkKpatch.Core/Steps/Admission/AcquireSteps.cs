@@ -81,7 +81,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
             return Stay(WaitFor(run, ChooseReported(choice, due)));
         if (LateNodes.Find(asked) is { } late)
             return Stay(WaitFor(run, late));
-        if (TrialWait.WaitForOtherNode(run, due) is { } wait)
+        if (TrialWait.WaitForOtherNode(run, asked.Cluster, due) is { } wait)
             return wait;
         // The gate chooses the patch for the running kernel again.
         var (work, patch) = (chosen.Work.LeavesCluster ? chosen.Work : Work.None, chosen.Work.PatchAlone);

@@ -98,11 +98,11 @@ internal sealed class TrialWait(RunContext context) : PhaseSteps(context)
     /// If another node waits for the same change, this one does too. Otherwise its services would move to that node,
     /// which is empty. Null if it need not wait.
     /// </summary>
-    public Outcome? WaitForOtherNode(Run run, IReadOnlyList<DueTask> due)
+    public Outcome? WaitForOtherNode(Run run, ClusterView view, IReadOnlyList<DueTask> due)
     {
         if (run.Rehearsal is not null)
             return null;
-        var (node, question) = TrialQuestion.FindBetweenRuns(Ports.Trials.ReadMessages(), Now.Wall)
+        var (node, question) = TrialQuestion.FindBetweenRuns(Ports.Trials.ReadMessages(), () => view, Now.Wall)
             .Where(one => one.Node != run.Node && !one.Question.Nodes.Contains(run.Node))
             .FirstOrDefault(one => FindWork(one.Question.Subject, due) is not null);
         return question is null ? null : WaitUntil(run, node, question, s_poll);

@@ -50,8 +50,8 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
         if (ports.Trials.ReadNotes() is null)
             return null;
         var messages = ports.Trials.ReadMessages();
-        var question = TrialQuestion.FindBetweenRuns(messages, Now.Wall).Select(one => one.Question)
-            .FirstOrDefault(one => one.Nodes.Contains(ports.Host.Node));
+        var question = TrialQuestion.FindBetweenRuns(messages, () => ports.Cluster.Read(asksDc: false), Now.Wall)
+            .Select(one => one.Question).FirstOrDefault(one => one.Nodes.Contains(ports.Host.Node));
         if (question is null)
             return null;
         Answer(question, messages.GetValueOrDefault(ports.Host.Node, ""), policy, ports.Kernel.Read());
