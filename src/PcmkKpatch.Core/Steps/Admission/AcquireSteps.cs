@@ -78,7 +78,12 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         if (choice is { Chosen: null, Refused.Count: 0 })
             return EndWithoutWork();
         if (choice.Chosen is not { } chosen)
+        {
+            // A waiting node may have no cluster to ask.
+            _ = Attempt.Run(() => LostNodes.QuarantinePatches(asked));
             return Stay(WaitFor(run, ChooseReported(choice, due)));
+        }
+
         if (LateNodes.Find(asked) is { } late)
             return Stay(WaitFor(run, late));
         if (TrialWait.WaitForOtherNode(run, asked.Cluster, due) is { } wait)

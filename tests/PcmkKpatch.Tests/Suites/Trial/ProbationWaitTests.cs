@@ -111,6 +111,21 @@ public sealed class ProbationWaitTests
     }
 
     [Test]
+    public void a_node_that_crashes_on_probation_and_never_returns_leaves_a_quarantine([Values(1, 3)] int hours)
+    {
+        var story = new Story(new WorldOptions { Policy = s_policy });
+        story.World.Nodes[1..].ForEach(story.World.Admin.Hold);
+        story.UntilFirstRunEnded().World.Run(TimeSpan.FromHours(hours));
+
+        story.A.StaysDown = true;
+        story.A.PowerOff("panic");
+        story.World.Run(TimeSpan.FromMinutes(2));
+
+        string[] builds = TimeSpan.FromHours(hours) < s_probation ? [SimDisk.Patch(1).BuildId] : [];
+        Assert.That(story.B.Partition!.Cib.Quarantines.Select(one => one.Build), Is.EqualTo(builds));
+    }
+
+    [Test]
     public void a_run_by_hand_waits_too_and_then_continues_by_itself()
     {
         var story = new Story(new WorldOptions { Nodes = 2, Policy = s_policy });
