@@ -33,7 +33,7 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default=""/>
     </parameter>
     <parameter name="soak" unique="0" required="0">
-      <longdesc lang="en">How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a warning or an oops, a part of the cluster software fails, corosync is not scheduled in time, or health_check fails; see rollback. A node also waits that long while its services run with the patch for the first time. 0: check once. Write a time such as 90s, 10min or 1h30min.</longdesc>
+      <longdesc lang="en">How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a warning or an oops, a part of the cluster software fails, corosync is not scheduled in time, or health_check fails; see rollback. The next node also waits at least that long while the services run with the patch for the first time; see probation. 0: check once. Write a time such as 90s, 10min or 1h30min.</longdesc>
       <shortdesc lang="en">how long a patched node is checked before it returns to service</shortdesc>
       <content type="string" default="60s"/>
     </parameter>
@@ -138,8 +138,8 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="10min"/>
     </parameter>
     <parameter name="probation" unique="0" required="0">
-      <longdesc lang="en">How long a patch stays on probation after a successful run. If the node crashes in that time, the patch is quarantined: no node loads it again, also not at boot, until you run &quot;pcmk-kpatch quarantine --clear&quot;. A normal shutdown or reboot ends the probation. On the first node, it lasts at least until the patch was tried under load. 0: only a crash during the run counts. Write a time such as 90s, 10min or 1h30min.</longdesc>
-      <shortdesc lang="en">how long after a run a crash is blamed on the patch</shortdesc>
+      <longdesc lang="en">How long the services run on a changed node before the next one gets the change, if that node can wait in service. An update shortens this, down to soak, to finish in its window. If a node crashes within that time after its run, or in that trial, its patch is quarantined: no node loads it again, also not at boot, until you run &quot;pcmk-kpatch quarantine --clear&quot;. A normal shutdown or reboot ends the probation. 0: the trial takes soak, and only a crash during the run counts. Write a time such as 90s, 10min or 1h30min.</longdesc>
+      <shortdesc lang="en">how long a change is tried, and a crash is blamed on the patch</shortdesc>
       <content type="string" default="10min"/>
     </parameter>
     <parameter name="retry_delay" unique="0" required="0">

@@ -76,8 +76,8 @@ public static class Parameters
         "soak", "60s", "how long a patched node is checked before it returns to service",
         "How long a patched node is checked before it returns to service. It is unhealthy if the kernel logs a "
         + "warning or an oops, a part of the cluster software fails, corosync is not scheduled in time, or "
-        + "health_check fails; see rollback. A node also waits that long while its services run with the patch for "
-        + "the first time. 0: check once." + Times);
+        + "health_check fails; see rollback. The next node also waits at least that long while the services run with "
+        + "the patch for the first time; see probation. 0: check once." + Times);
 
     private static readonly Parameter s_healthCheck = new(
         "health_check", "", "your own program that checks a node's health",
@@ -119,11 +119,12 @@ public static class Parameters
         + "wait. \"no\": never; you reboot the nodes yourself.");
 
     private static readonly Parameter s_probation = new(
-        "probation", "10min", "how long after a run a crash is blamed on the patch",
-        "How long a patch stays on probation after a successful run. If the node crashes in that time, the patch is "
-        + "quarantined: no node loads it again, also not at boot, until you run \"pcmk-kpatch quarantine --clear\". A "
-        + "normal shutdown or reboot ends the probation. On the first node, it lasts at least until the patch was "
-        + "tried under load. 0: only a crash during the run counts." + Times);
+        "probation", "10min", "how long a change is tried, and a crash is blamed on the patch",
+        "How long the services run on a changed node before the next one gets the change, if that node can wait in "
+        + "service. An update shortens this, down to soak, to finish in its window. If a node crashes within that "
+        + "time after its run, or in that trial, its patch is quarantined: no node loads it again, also not at boot, "
+        + "until you run \"pcmk-kpatch quarantine --clear\". A normal shutdown or reboot ends the probation. "
+        + "0: the trial takes soak, and only a crash during the run counts." + Times);
 
     private static readonly Parameter s_retryDelay = new(
         "retry_delay", "15min", "delay before a node tries again",
