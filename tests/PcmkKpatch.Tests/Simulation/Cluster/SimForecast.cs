@@ -77,8 +77,10 @@ internal sealed class SimForecast(World world)
         List<SimNode> inService = [.. partition.Members.Where(n => SimResources.MayStart(partition, n))];
         List<SimNode> returned = SimResources.CouldStart(partition, node) ? [.. inService, node] : inService;
         // An instance that has stopped has no promotion score.
-        bool HasScore(SimNode n) => n != node || n.Running.ContainsKey("db") || attributes.ContainsKey(Score);
-        return new([.. PlanStarts(partition, inService, _ => true)], [.. PlanStarts(partition, returned, HasScore)]);
+        bool IsElected(SimNode n) => !world.Cluster.Resources.NotElected.Contains(n);
+        bool HasScore(SimNode n) =>
+            IsElected(n) && (n != node || n.Running.ContainsKey("db") || attributes.ContainsKey(Score));
+        return new([.. PlanStarts(partition, inService, IsElected)], [.. PlanStarts(partition, returned, HasScore)]);
     }
 
     public Outlook Outlook(SimNode here)

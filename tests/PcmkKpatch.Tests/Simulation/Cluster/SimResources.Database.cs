@@ -9,6 +9,9 @@ internal sealed partial class SimResources
     /// <summary>It lets the cluster promote any replica, also one that lags.</summary>
     public const string Mysql = "ocf:heartbeat:mysql";
 
+    /// <summary>Like that, but a replica only gets its score when there is no primary.</summary>
+    public const string Mariadb = "ocf:heartbeat:mariadb";
+
     /// <summary>It holds no data.</summary>
     public const string Stateful = "ocf:pacemaker:Stateful";
 
@@ -16,6 +19,9 @@ internal sealed partial class SimResources
 
     /// <summary>How long a replica needs after its start, until it has the data of its primary.</summary>
     public TimeSpan TimeToCatchUp { get; set; }
+
+    /// <summary>The agent has given these nodes no promotion score yet.</summary>
+    public HashSet<SimNode> NotElected { get; } = [];
 
     /// <summary>The writes that were acknowledged, and that no promotion has lost yet.</summary>
     public TimeSpan Writes { get; private set; }

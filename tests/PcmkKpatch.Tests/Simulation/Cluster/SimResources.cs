@@ -276,7 +276,8 @@ internal sealed partial class SimResources(World world)
             || world.Nodes.Any(n =>
                 partition.StateOf(n) != MemberState.Down && n.Running.GetValueOrDefault(resource.Id) == "Promoted"))
             return null;
-        var best = partition.Members.Find(n => MayStart(partition, n, resource) && n.Running.ContainsKey(resource.Id));
+        var best = partition.Members.Find(
+            n => MayStart(partition, n, resource) && n.Running.ContainsKey(resource.Id) && !NotElected.Contains(n));
         return best is null ? null : new GraphAction(best, resource, "Promoted");
     }
 

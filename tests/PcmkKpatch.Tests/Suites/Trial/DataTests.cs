@@ -89,6 +89,26 @@ public sealed partial class DataTests
         Assert.That(story.B.Worker.Notices.Select(notice => notice.Event), Has.None.EqualTo(Event.ActionRequired));
     }
 
+    [Test]
+    public void a_drain_waits_for_a_late_election_and_ends_if_none_comes(
+        [Values] bool isElected, [Values("", "db")] string stranded)
+    {
+        var story = Begin(policy: s_policy with { AllowStranded = stranded });
+        story.OnlyPatch(story.A).World.Admin.EditToken(Token.FreeFor(story.A.Name).Text);
+        var resources = story.World.Cluster.Resources;
+        resources.DatabaseAgent = SimResources.Mariadb;
+        resources.NotElected.Add(story.B);
+        story.UntilReported(story.A, "has chosen the next primary").World.Run(TimeSpan.FromMinutes(1));
+
+        if (isElected)
+            resources.NotElected.Clear();
+        story.World.Cluster.Changed(story.B.Partition!);
+        story.UntilFirstRunEnded();
+
+        story.ExpectEnd(isElected ? Verdict.Patched : Verdict.DrainFailed, TokenState.Free);
+        Assert.That(((isElected ? story.B : story.A).Carries("db"), Lost(story)), Is.EqualTo((true, TimeSpan.Zero)));
+    }
+
     // The first node has it.
     private static Story LosePrimary(Story story, Phase phase)
     {
