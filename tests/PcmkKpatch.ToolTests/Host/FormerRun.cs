@@ -9,6 +9,8 @@ internal static class FormerRun
     public static JsonNode Rename(JsonNode stored)
     {
         var copy = stored.DeepClone().AsObject();
+        // Up to format 7, it exempted the run from its trial. started_by says the same.
+        copy.Remove("is_by_hand");
         if (copy["trial"] is JsonObject trial && trial.ContainsKey("node"))
             RenameTrial(trial);
         if (copy.Remove("new_kernel", out var reboot))

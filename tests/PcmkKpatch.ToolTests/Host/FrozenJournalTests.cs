@@ -96,6 +96,8 @@ internal sealed class FrozenJournalTests
     private static string Play(Plot plot, Func<World, PortCall, Fault> atEachCall)
     {
         var world = new World(new WorldOptions { Nodes = 2, Policy = plot.Policy, Faults = new Watcher(atEachCall) });
+        // So the second node gets no handover, and takes the same runs as in 0.3.0.
+        world.Cluster.Resources.Homes["app"] = world.Nodes[1];
         plot.Tell(world);
         Ending.Require(world);
         var nodes = world.Nodes.Select(node => node.Disk.Last is { } last

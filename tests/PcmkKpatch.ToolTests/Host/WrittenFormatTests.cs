@@ -122,10 +122,15 @@ internal sealed class WrittenFormatTests
                 s_reboot.TextOf(Views.Kernel with { Release = "6.1" })],
         ["cluster/kpatch-packages-1"] = WritePackages,
         ["cluster/kpatch-findings-1"] = WriteFindings,
-        ["cluster/kpatch-trial-2"] = () =>
+        ["cluster/kpatch-trial-3"] = () =>
         [
             new TrialQuestion("run-1", "7", ["n2", "n3"], s_subject, IsLast: true).Text,
+            new TrialQuestion("run-2", "7", ["n2"], s_subject, IsLast: false)
+            {
+                Trial = "run-1", FailingBefore = ["db", "web"], AsksForReplicas = true, Until = s_now,
+            }.Text,
             new TrialAnswer("run-1", "7", Boot, HasSubject: true, Odd).Text,
+            new TrialAnswer("run-1", "7", Boot, HasSubject: true, null) { IsReplicaBehind = true }.Text,
             new TrialAnswer("run-1", "7", Boot, HasSubject: false, null).Text,
         ],
     };

@@ -11,6 +11,22 @@ public sealed class OperationHistoryTests
         Is.EqualTo((Downtime[])[new("vip", TimeSpan.FromSeconds(3.5))]));
 
     [Test]
+    public void the_last_failures_are_read_from_the_attributes_of_each_node()
+    {
+        const string Cib = """
+            <cib><status><node_state uname="n1"><transient_attributes><instance_attributes>
+              <nvpair name="last-failure-db_1:0#migrate_to_0" value="1800000000"/>
+              <nvpair name="last-failure-vip#monitor_10000" value=""/>
+              <nvpair name="fail-count-db_1:0#migrate_to_0" value="1"/>
+            </instance_attributes></transient_attributes></node_state></status></cib>
+            """;
+
+        Assert.That(
+            OperationHistory.ReadLastFailures(new StringReader(Cib)),
+            Is.EqualTo([new LastFailure("db_1", "n1", "migrate_to", DateTimeOffset.FromUnixTimeSeconds(Began))]));
+    }
+
+    [Test]
     public void the_last_move_counts() => Assert.That(
         Read(
             Operation("n3", "vip", "stop", 0, 0), Operation("n1", "vip", "stop", 10, 0),
