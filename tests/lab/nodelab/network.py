@@ -8,6 +8,8 @@ from .command import run
 from .errors import LabError
 
 SUBNET = "10.77.0"
+# For a service that moves between the nodes, and for its clients on the switch.
+SERVICE_ADDRESS, CLIENT_ADDRESS = f"{SUBNET}.100", f"{SUBNET}.200"
 
 
 def address(index: int) -> str:
@@ -44,6 +46,15 @@ class Network:
         for entry in json.loads(listed or "[]"):
             if entry["name"].startswith(self._lab_prefix):
                 run(["ip", "netns", "del", entry["name"]])
+
+    def remove_service_addresses(self, index: int) -> None:
+        """The namespace outlives its node, and would still answer for them. It is missing if `up` was killed early."""
+        run(["ip", "-n", self.node_namespace(index), "-4", "addr", "flush", "dev", "eth0", "secondary"], check=False)
+
+    def connect_client(self) -> list:
+        """Gives the switch an address. Returns the words that run a command there, where no node's crash ends it."""
+        run(["ip", "-n", self._switch, "addr", "replace", f"{CLIENT_ADDRESS}/24", "dev", "switch"])
+        return ["ip", "netns", "exec", self._switch]
 
     def cut(self, index: int) -> None:
         run(["ip", "-n", self._switch, "link", "set", self._port(index), "down"])

@@ -92,8 +92,8 @@ class Node:
             "--register=no", "--keep-unit", "--settings=no",
             f"--machine={self._lab.name}-{self.name}", f"--hostname={self.name}",
             f"--network-namespace-path=/run/netns/{Network(self._lab.name).node_namespace(self.index)}",
-            # corosync locks its memory and uses real-time scheduling, as on a real node.
-            "--capability=CAP_SYS_NICE,CAP_IPC_LOCK",
+            # corosync locks its memory and uses real-time scheduling, as on a real node. IPaddr2 adds an address.
+            "--capability=CAP_SYS_NICE,CAP_IPC_LOCK,CAP_NET_ADMIN",
             "--link-journal=no", "--resolv-conf=off", "--timezone=off", "--console=pipe",
             f"--bind={self._lab.shared}:/lab",
         ]
@@ -128,6 +128,7 @@ class Node:
         if not self._group.kill():
             raise LabError(f"{self.name}: processes {self._group.processes()} cannot be killed")
         self._places.nspawn_id.unlink(missing_ok=True)
+        Network(self._lab.name).remove_service_addresses(self.index)
 
     def remove_group(self) -> None:
         self._group.remove()
