@@ -5,16 +5,25 @@ from __future__ import annotations
 from contextlib import contextmanager
 
 from clusters import brought_up
+from nodelab import Lab
 from rollout import Rollout
 from updates import SignedRepository, Updates
 
 # It is shorter than the interval of db's monitor.
 SOAK = "20s"
+# It is longer than the soak, like the default. So a node waits for the trial in service.
+PROBATION = "30s"
 STATE = "/run/db.state"
 NOTICES = "/var/log/notices"
 
 # What happens after db has run with the change for eight seconds.
 PANIC, WARN, DIE = "/usr/lib/lab-kernel/trouble panic", "/usr/lib/lab-kernel/trouble warn", f"rm {STATE}"
+HANG = f"touch {STATE}.hangs"
+
+# From then on, no monitor of db ends, until db is stopped.
+LET_HANG = f"""sed -i '1a \\
+case $1:$OCF_RESOURCE_INSTANCE in monitor:db) while [ -e {STATE}.hangs ]; do sleep 1; done ;; stop:db) rm -f {STATE}.hangs ;; esac
+' /usr/lib/ocf/resource.d/pacemaker/Dummy"""
 
 STRIKES = f"""#!/bin/sh
 seconds=0
@@ -43,7 +52,7 @@ class BadChanges(Updates):
     """The nodes have the package app, and write their notices to a file."""
 
     def define(self, **parameters: str) -> None:
-        self.rollout.use(**{"soak": SOAK, "notify": "/usr/local/sbin/notify", **parameters})
+        self.rollout.use(**{"soak": SOAK, "probation": PROBATION, "notify": "/usr/local/sbin/notify", **parameters})
 
     def place(self, **nodes: int) -> None:
         """The services stay there without a constraint, because they are sticky."""
@@ -118,15 +127,22 @@ class BadChanges(Updates):
 
 
 @contextmanager
-def cluster(nodes: int):
+def prepared(lab: Lab):
     repository = SignedRepository()
-    with brought_up(nodes=nodes) as lab:
-        changes = BadChanges(Rollout(lab), repository)
-        changes.prepare(repository.program("app", 1))
+    changes = BadChanges(Rollout(lab), repository)
+    changes.prepare(repository.program("app", 1))
+    for index in changes.rollout.nodes:
+        lab.on(index, "cat >/etc/systemd/system/bad-change.service", stdin=UNIT)
+        lab.on(index, "cat >/usr/local/sbin/notify && chmod 755 /usr/local/sbin/notify",
+               stdin=f'#!/bin/sh\necho "$(date +%s) $PCMK_KPATCH_EVENT $PCMK_KPATCH_WHY" >>{NOTICES}\n')
+    yield changes
+    repository.remove()
+
+
+@contextmanager
+def cluster(nodes: int):
+    with brought_up(nodes=nodes) as lab, prepared(lab) as changes:
         for index in changes.rollout.nodes:
-            lab.on(index, "cat >/etc/systemd/system/bad-change.service", stdin=UNIT)
-            lab.on(index, "cat >/usr/local/sbin/notify && chmod 755 /usr/local/sbin/notify",
-                   stdin=f'#!/bin/sh\necho "$(date +%s) $PCMK_KPATCH_EVENT $PCMK_KPATCH_WHY" >>{NOTICES}\n')
+            lab.on(index, LET_HANG)
         lab.on(1, ["pcs", "resource", "update", "db", f"state={STATE}"])
         yield changes
-    repository.remove()

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from bad_changes import DIE, PANIC, PREVENTS_START, STRIKES, WARN, cluster
+from bad_changes import DIE, HANG, PANIC, PREVENTS_START, STRIKES, WARN, cluster
 
 
 @pytest.fixture(scope="module")
@@ -35,6 +35,20 @@ def test_the_database_leaves_the_node_on_which_the_update_harms_it(changes, vers
         assert status["services"]["all_run"] and status["what_to_do"].endswith(": pcmk-kpatch update --undo")
         assert re.search(r"\bdb\b", status["summary"]) and not re.search("mail|site|patch", status["summary"])
     assert changes.text(2).exit_code == 2
+
+
+def test_a_database_that_hangs_with_the_patch_fails_the_trial(changes):
+    """Its monitor has an interval of 30 s and a timeout of 90 s. So Pacemaker notices it long after the probation."""
+    rollout, lab = changes.rollout, changes.lab
+    changes.define(order="node1")
+    began = time.time()
+    changes.bad_patch(HANG)
+
+    lab.wait_until("a node is parked, or node2 loads the patch", lambda: rollout.insertions(2) or rollout.token().startswith("parked"), 600)
+
+    assert rollout.insertions(2) == 0 and changes.wait_parked() == 1
+    assert changes.runs_on("db") == 2 and changes.harmed() == [1] and changes.fenced(began) == []
+    assert re.search(r"\bdb\b", changes.status(2)["summary"]) and changes.text(2).exit_code == 2
 
 
 def test_a_node_that_returns_without_quorum_names_the_command_that_starts_the_services(changes):

@@ -8,36 +8,14 @@ import re
 import pytest
 
 from clusters import brought_up
+from databases import PG_DATA as DATA, PG_FOLDER as FOLDER, PG_HOOK as HOOK, create_postgresql, postgresql_tree
 from nodelab import Lab
-from nodelab.network import SUBNET, address
-from nodelab.rootfs import Tree, node_tree
+from nodelab.network import address
 from rollout import Rollout
 
-FOLDER = "/var/lib/postgresql"
-DATA, LOCK = f"{FOLDER}/data", f"{FOLDER}/tmp/PGSQL.lock"
+LOCK = f"{FOLDER}/tmp/PGSQL.lock"
 
-# In Debian 12, the agents set a score with "crm_attribute -p -v -INFINITY". Pacemaker 2.1.5 takes that for "-N FINITY".
-PREPARE = f"""
-set -e
-systemctl disable --quiet --now postgresql
-install -d -o postgres -m 700 {FOLDER}/tmp {DATA}
-ln -sfn /usr/lib/postgresql/*/bin /opt/postgresql
-sed -i 's/crm_attribute -p \\$@/crm_attribute $@ -p/' /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs
-"""
-
-FIRST = f"""
-set -e
-as() {{ su postgres -c "$*"; }}
-as /opt/postgresql/initdb -D {DATA} --auth=trust >/dev/null
-echo "listen_addresses = '*'" >>{DATA}/postgresql.conf
-# A replica that stalls stays connected for as long as a test needs.
-echo "wal_sender_timeout = 0" >>{DATA}/postgresql.conf
-echo "host all,replication all {SUBNET}.0/24 trust" >>{DATA}/pg_hba.conf
-as /opt/postgresql/pg_ctl -D {DATA} -w start >/dev/null
-as "psql -qc 'create table entries (number int)'"
-"""
-
-# The nodes may not add a service address. So the replica tries both servers, and takes the primary.
+# There is no service address. The replica tries both servers, and takes the primary.
 CLUSTER = f"""
 times="op start timeout=90s op stop timeout=90s op promote timeout=90s op demote timeout=90s op notify timeout=90s"
 pcs resource create pg ocf:heartbeat:pgsql pgctl=/opt/postgresql/pg_ctl pgdata={DATA} tmpdir={FOLDER}/tmp \\
@@ -45,9 +23,6 @@ pcs resource create pg ocf:heartbeat:pgsql pgctl=/opt/postgresql/pg_ctl pgdata={
     primary_conninfo_opt=target_session_attrs=primary $times \\
     op monitor interval=4s timeout=60s op monitor interval=3s timeout=60s role=Promoted promotable notify=true
 """
-
-
-HOOK = "/usr/share/pcmk-kpatch/hooks/pgsql"
 
 # Writes to whichever server is the primary, and notes each number that was committed.
 WRITER = f"""
@@ -101,13 +76,9 @@ class Database:
 
 @pytest.fixture(scope="module")
 def rollout():
-    with brought_up(nodes=2, resources=False,
-                    tree=lambda release: Tree(f"postgresql-{release}", release, ("postgresql",), parent=node_tree(release))) as lab:
-        for index in (1, 2):
-            lab.on(index, PREPARE)
-        lab.on(1, FIRST, timeout=120)
-        lab.on(2, ["su", "postgres", "-c", f"pg_basebackup -h {address(1)} -D {DATA}"], timeout=120)
-        lab.on(1, ["su", "postgres", "-c", f"/opt/postgresql/pg_ctl -D {DATA} -w stop"], timeout=120)
+    with brought_up(nodes=2, resources=False, tree=postgresql_tree) as lab:
+        # A replica that stalls stays connected for as long as a test needs.
+        create_postgresql(lab, "wal_sender_timeout = 0")
         lab.on(1, CLUSTER, timeout=300)
         Database(lab).wait_until_caught_up()
         rollout = Rollout(lab)

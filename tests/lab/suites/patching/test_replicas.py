@@ -5,8 +5,8 @@ the cluster promote a replica however far behind it is, so the node of the prima
 import pytest
 
 from clusters import brought_up
+from databases import databases_tree
 from nodelab import Lab
-from nodelab.rootfs import Tree, node_tree
 from rollout import Rollout
 
 PASSWORD = "a-lab-password"
@@ -58,8 +58,7 @@ def wait_until_caught_up(lab: Lab) -> None:
 
 @pytest.fixture(scope="module")
 def rollout():
-    with brought_up(nodes=2, resources=False,
-                    tree=lambda release: Tree(f"databases-{release}", release, ("mariadb-server", "redis-server"), parent=node_tree(release))) as lab:
+    with brought_up(nodes=2, resources=False, tree=databases_tree) as lab:
         for index in (1, 2):
             lab.on(index, PREPARE, timeout=180)
         lab.on(1, CLUSTER, timeout=300)
