@@ -12,7 +12,7 @@ from nodelab.places import state_folder
 from rollout import Observer, Rollout
 from updates import SignedRepository, Updates
 
-RELEASED = "711010fe"
+RELEASED = "d2306f96"
 PROGRAM = "/usr/libexec/pcmk-kpatch/pcmk-kpatch"
 
 
