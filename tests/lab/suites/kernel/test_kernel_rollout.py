@@ -56,6 +56,7 @@ def wait_back(rollout, index: int, before: dict) -> None:
 
 def test_all_nodes_are_patched_and_a_reboot_keeps_the_patch(rollout):
     lab, before = rollout.lab, boots(rollout)
+    rollout.change(probation="20s")
     with Observer(rollout, interval=3) as observer:
         rollout.install("first")
         rollout.wait_done(900)
@@ -66,6 +67,10 @@ def test_all_nodes_are_patched_and_a_reboot_keeps_the_patch(rollout):
     module = rollout.inside[1].modules.file("first").name
     for index in rollout.nodes:
         assert lab.on(index, "ls /var/lib/kpatch/*/").stdout.split() == [module]
+    rollout.change(probation="")
+    lab.wait_until("the agent has restarted", lab.idle)
+    rollout.install("second", [2])
+    lab.wait_until("node2 has the next patch", lambda: rollout.patched(2) and rollout.token() == "free" and lab.idle(), 400)
     # An orderly reboot ends the probation. kpatch.service loads the patch before the cluster starts.
     lab.on(2, "(sleep 1; systemctl reboot) >/dev/null 2>&1 &")
     wait_back(rollout, 2, before)
@@ -118,6 +123,7 @@ def panic_in_the_load(rollout) -> tuple:
 
 
 def continue_with_a_good_patch(rollout, first: int) -> None:
+    rollout.change(probation="10s")
     rollout.install("later1")
     rollout.lab.on(first, ["pcmk-kpatch", "quarantine", "--clear"])
     rollout.resume()

@@ -1,4 +1,6 @@
-"""docs/getting-started.md on new clusters, with default parameters: every command is run as written, in the same order."""
+"""docs/getting-started.md on new clusters, with default parameters: every command is run as written, in the same order.
+
+Only the probation is shortened, when a node begins to wait for it."""
 
 import re
 import time
@@ -61,6 +63,9 @@ def walk(rollout: Rollout) -> None:
     assert "The rollout may begin" in page.type("pcmk-kpatch resume")
     lab.wait_until("a node is being patched", lambda: rollout.in_standby() and "held" in rollout.token(), 120)
     assert "is being patched" in page.type("pcmk-kpatch status")
+    lab.wait_until("a node waits in service", lambda: rollout.token() == "free" and any(
+        "trial.probation" in (node["state"] or "") for node in rollout.status()["nodes"]), 600, interval=2)
+    lab.on(1, "pcs resource update kpatch probation=1min", timeout=120)
     rollout.wait_done(1200)
     assert "no node is being patched" in page.type("pcmk-kpatch status")
     assert all(rollout.patched(index) for index in rollout.nodes) and lab.fences() == []

@@ -34,7 +34,7 @@ def test_the_commands_of_the_readme_roll_out_a_patch_in_its_window(rollout):
     lab.wait_until("the agent is started on all nodes", lambda: rollout.agents() == 3)
     # This window opens in two days, long after the test has ended.
     day = lab.on(1, "LC_ALL=C date -u -d '2 days' +%a").stdout.strip()
-    rollout.change(window=f"{day} 01:00-02:00", timezone="UTC", soak="1s")
+    rollout.change(window=f"{day} 01:00-02:00", timezone="UTC", soak="1s", probation="1s")
     rollout.resume()
     lab.wait_until("every node waits for the window", lambda: all(
         "schedule.window: " in (node["state"] or "") for node in rollout.status()["nodes"]), 120)

@@ -1,7 +1,8 @@
 """A bad patch costs one node, and never the other one or its services.
 
 The agent has its default parameters, except for `soak`. If a test acts within a soak, that soak is long, so that it is
-not over too early on a slow machine. No test waits for its end."""
+not over too early on a slow machine. No test waits for its end. `probation` is never longer than the soak of a trial, so
+the second node waits drained. In test_data.py and test_bad_change_two_nodes.py, it waits in service."""
 
 import json
 import re
@@ -86,9 +87,9 @@ def gather_on(rollout, index: int, *services: str) -> None:
     lab.wait_until("the cluster is idle", lab.idle)
 
 
-def patch_only(rollout, index: int, soak: str = "1s"):
+def patch_only(rollout, index: int, soak: str = "1s", **parameters: str):
     """Lets one node go through a whole run. The other one does not get the patch."""
-    rollout.use(soak=soak)
+    rollout.use(soak=soak, **parameters)
     module = rollout.install_patch(nodes=[index])
     rollout.lab.wait_until(f"the run of node{index} has ended", lambda: (
         rollout.patched(index) and rollout.token() == "free" and rollout.phase(index) == "none" and rollout.lab.idle()), 180)
@@ -259,7 +260,7 @@ def test_the_second_node_loads_a_good_patch_after_the_first_has_carried_the_serv
     soak = 15
     gather_on(rollout, 1, "db")
     began = time.time()
-    module = patch_only(rollout, 1, soak=f"{soak}s")
+    module = patch_only(rollout, 1, soak=f"{soak}s", probation=f"{soak}s")
     lab.put_module(2, module)
     rollout.wait_done()
 
@@ -278,7 +279,7 @@ def test_a_service_that_you_restart_between_two_polls_of_the_trial_gets_its_whol
     soak = 20
     began = time.time()
     module = patch_only(rollout, 1)
-    rollout.use(soak=f"{soak}s")
+    rollout.use(soak=f"{soak}s", probation=f"{soak}s")
     lab.put_module(2, module)
     lab.wait_until("node1 carries the services", lambda: any(
         "waiting until node1 has carried" in text for _, text in messages(lab, 2, "pcmk-kpatch", f"--since=@{began:.6f}")), 180)

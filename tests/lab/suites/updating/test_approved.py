@@ -12,7 +12,7 @@ from updates import SignedRepository, Updates, release_of
 
 NEW = "362.13.1"
 FILE = "/etc/pcmk-kpatch/approved"
-SETTINGS = {**PARAMETERS, "order": "node1,node2", "probation": "10min"}
+SETTINGS = {**PARAMETERS, "order": "node1,node2", "probation": "20s"}
 
 
 @pytest.fixture(scope="module")

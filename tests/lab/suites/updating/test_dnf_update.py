@@ -67,7 +67,7 @@ def test_without_permission_dnf_and_a_notice_say_that_the_patch_waits(rollout, r
     lab.on(1, "install /dev/stdin /usr/local/sbin/tell", stdin='#!/bin/sh\necho "$PCMK_KPATCH_EVENT $PCMK_KPATCH_WHY" >>/var/log/told\n')
     for index in (2, REMOTE):
         lab.on(index, "install /bin/true /usr/local/sbin/tell")
-    lab.on(1, "pcs resource create kpatch ocf:pcmk:kpatch notify=/usr/local/sbin/tell clone", timeout=120)
+    lab.on(1, "pcs resource create kpatch ocf:pcmk:kpatch notify=/usr/local/sbin/tell probation=1min clone", timeout=120)
     lab.wait_until("the agent is started on all nodes", lambda: lab.idle() and rollout.agents() == len(ALL))
     rollout.module = repository.offer(2, loads=1)
     (line,), = dnf(rollout, "update", nodes=[1])
