@@ -92,7 +92,7 @@ def crash_primary_beside_drained_node(database, client) -> int:
     lab.wait_until("the soak is over", lambda: rollout.phase(last) not in ("verify", "soak") and lab.idle())
     status = changes.text(last)
     assert rollout.in_standby() == [f"node{last}"] and database.primary() is None
-    assert status.exit_code == 2 and "(replica.stale)" in status.stdout
+    assert status.exit_code == 2 and "(replica.stale)" in changes.status(last)["summary"]
     return last
 
 
