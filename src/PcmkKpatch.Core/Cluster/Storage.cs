@@ -133,7 +133,7 @@ public enum StorageResourceKind
 }
 
 /// <summary>
-/// Compares the shared storage with what was there before the drain, as <see cref="Baseline"/> does for resources. The
+/// Compares the shared storage with what was there before the drain, as the baseline does for resources. The
 /// cluster can show a resource as active although its mount is gone: the agent's monitor runs every 30 seconds and
 /// never checks the lockspace.
 /// </summary>

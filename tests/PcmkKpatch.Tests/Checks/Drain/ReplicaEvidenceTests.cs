@@ -26,6 +26,7 @@ public sealed partial class ReplicaEvidenceTests
     [TestCase("heartbeat:pgsql", "db-data-status=STREAMING|ASYNC", "rep_mode=sync", Behind)]
     [TestCase("heartbeat:pgsql", "db-data-status=CATCHUP|ASYNC", "", Behind)]
     [TestCase("heartbeat:pgsql", "db-data-status=DISCONNECT", "", Behind)]
+    [TestCase("local:pgsql", "db-data-status=DISCONNECT", "", Behind)]
     [TestCase("heartbeat:pgsql", "", "", Unknown)]
     [TestCase("heartbeat:pgsqlms", "master-db=1000", "maxlag=1024", Unknown)]
     [TestCase("heartbeat:pgsqlms", "master-db=1000", "", Unknown)]

@@ -32,6 +32,9 @@ public class AgentProfile
     /// <summary>A replica that was stopped keeps its promotion score, until the next monitor of the primary.</summary>
     public virtual bool KeepsOldScore => false;
 
+    /// <summary>The agent lowers the promotion score of a replica that falls behind, or may do that.</summary>
+    internal virtual bool IsScoreCurrent => true;
+
     /// <summary>What follows if a replica stays stopped for long. Null if it is only the lack of a replica.</summary>
     internal virtual string? CostOfAbsence => null;
 
@@ -56,8 +59,12 @@ public class AgentProfile
     {
         // Pacemaker 2.0 writes two colons before the provider.
         var parts = resource.Agent.Split(':');
-        return s_byName.GetValueOrDefault(string.Join(':', parts.TakeLast(2)))
-            ?? (StoreProfile.IsNamed(parts[^1]) ? s_store : s_unknown);
+        if (s_byName.TryGetValue(string.Join(':', parts.TakeLast(2)), out var profile))
+            return profile;
+        // To change an agent, administrators copy it to a provider of their own. But a name proves no lack of data.
+        if (parts[0] == "ocf" && s_byName.GetValueOrDefault($"heartbeat:{parts[^1]}") is { HoldsData: true } original)
+            return original;
+        return StoreProfile.IsNamed(parts[^1]) ? s_store : s_unknown;
     }
 
     /// <summary>A new primary only gets its score after the old one has stopped, however well it replicates.</summary>
@@ -88,6 +95,9 @@ public class AgentProfile
 
     /// <summary>What the agent publishes in the CIB. That is as old as its last monitor.</summary>
     internal virtual ReplicaState Read(Replica replica) => ReplicaState.Unknown;
+
+    /// <summary>The agent says that the replica on that node lacks data, although its score may not show it.</summary>
+    internal virtual bool IsCatchingUp(string resource, NodeView? node) => false;
 
     /// <summary>False if the instance has no copy of its own, because it shares the data of the primary.</summary>
     internal virtual bool HasOwnCopy(Replica replica) => true;

@@ -46,6 +46,8 @@ internal sealed class RedisProfile : AgentProfile
 {
     public override bool PromotesStaleCopy => true;
 
+    internal override bool IsScoreCurrent => false;
+
     internal override ReplicaTool? Tool => ReplicaTool.RedisCli;
 
     internal override string Command => "redis-cli info replication";

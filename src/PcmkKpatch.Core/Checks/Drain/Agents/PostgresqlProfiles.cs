@@ -45,6 +45,10 @@ internal sealed class PgsqlProfile : PostgresqlProfile
             _ => ReplicaState.Behind,
         };
 
+    // On more than two nodes, most replicas have the lowest score, whether they have caught up or not.
+    internal override bool IsCatchingUp(string resource, NodeView? node) =>
+        node?[$"{resource}-data-status"] is { Length: > 0 } status && !IsStreaming(status);
+
     // With rep_mode=sync, the agent changes the setting when a replica stops. Otherwise the setting is yours, and the
     // status of a replica shows whether it names that one.
     internal override CommitRule ReadCommitRule(List<Replica> instances) =>
@@ -53,8 +57,9 @@ internal sealed class PgsqlProfile : PostgresqlProfile
             ? AskForCommitRule(instances)
             : CommitRule.None;
 
-    internal override bool IsConnected(Replica replica) =>
-        ReadStatus(replica)?.StartsWith("STREAMING|", StringComparison.Ordinal) == true;
+    internal override bool IsConnected(Replica replica) => IsStreaming(ReadStatus(replica) ?? "");
+
+    private static bool IsStreaming(string status) => status.StartsWith("STREAMING|", StringComparison.Ordinal);
 
     private static string? ReadStatus(Replica replica) => replica.Attribute($"{replica.Instance.Id}-data-status");
 }

@@ -1,30 +1,4 @@
-using System.Text.Json.Serialization;
-
-namespace PcmkKpatch.Core.Cluster;
-
-/// <summary>How much of one resource was active in the whole cluster before the node was drained.</summary>
-/// <param name="Active">The number of active instances.</param>
-/// <param name="Promoted">The number of promoted instances.</param>
-/// <param name="Healthy">No instance was failed or blocked.</param>
-/// <param name="Nodes">The nodes of the active instances. Those of promoted instances come first.</param>
-public sealed record ResourceLevel(int Active, int Promoted, bool Healthy, IReadOnlyList<string> Nodes)
-{
-    /// <summary>
-    /// The lowest promotion score of an instance that could be promoted, or of all if several are promoted and
-    /// monitored; null if there is none. The agent of a database lowers it while the instance has not caught up.
-    /// </summary>
-    public int? Score { get; init; }
-
-    /// <summary>How many failures of the resource the cluster counted, on all nodes.</summary>
-    public int FailCount { get; init; }
-
-    /// <summary>The nodes whose PostgreSQL replicas run, but do not receive all data from the primary.</summary>
-    public IReadOnlyList<string> Behind { get; init; } = [];
-
-    /// <summary>The nodes of the promoted instances.</summary>
-    [JsonIgnore]
-    public IEnumerable<string> PromotedNodes => Nodes.Take(Promoted);
-}
+namespace PcmkKpatch.Core.Checks;
 
 /// <summary>
 /// What was active in the cluster before the drain. After the node returns to service the same must be active again, on
@@ -32,7 +6,6 @@ public sealed record ResourceLevel(int Active, int Promoted, bool Healthy, IRead
 /// </summary>
 public static class Baseline
 {
-
     /// <summary>
     /// The level of every resource, by its id. This program's own agent does not count: you may remove it from another
     /// node during a run.
@@ -95,6 +68,7 @@ public static class Baseline
 
     private static ResourceLevel LevelOf(IGrouping<string, ResourceView> instances, ClusterView view)
     {
+        var profile = AgentProfile.Of(instances.First());
         var promoted = instances.Count(r => r.Promoted);
         // DRBD with two primaries is promoted again before it has caught up. Only a monitor raises its score then.
         // Galera keeps its score while promoted.
@@ -106,28 +80,18 @@ public static class Baseline
             Healthy: !instances.Any(r => r.Failed || r.Blocked),
             Nodes: [.. instances.OrderByDescending(r => r.Promoted).SelectMany(r => r.Nodes)])
         {
-            // That of redis only says how many clients a replica had when it started.
-            Score = instances.Where(r => IsScored(r) && !IsRedis(r)).SelectMany(r => r.Nodes)
+            Score = instances.Where(r => IsScored(r) && profile.IsScoreCurrent).SelectMany(r => r.Nodes)
                 .Min(node => (int?)ScoreOf(instances.Key, view.Node(node))),
             FailCount = instances.Max(r => r.FailCount),
             Behind =
             [
                 .. instances.Where(r => r.Role == "Unpromoted").SelectMany(r => r.Nodes)
-                    .Where(node => IsBehind(instances.Key, view.Node(node))),
+                    .Where(node => profile.IsCatchingUp(instances.Key, view.Node(node))),
             ],
         };
     }
 
-    private static bool IsRedis(ResourceView resource) => resource.Agent.EndsWith(":redis", StringComparison.Ordinal);
-
     // Agents set it with crm_master or crm_attribute --promotion. Without a score the instance cannot be promoted.
     private static int ScoreOf(string resource, NodeView? node) =>
         CibScore.Read(node?[$"master-{resource}"]) ?? -CibScore.Infinity;
-
-    // On more than two nodes, ocf:heartbeat:pgsql gives most replicas the lowest score, whether they have caught up or
-    // not. But it also publishes the state of their replication: control_slave_status() in heartbeat/pgsql of
-    // resource-agents, 4.1.1 to 4.18.0.
-    private static bool IsBehind(string resource, NodeView? node) =>
-        node?[$"{resource}-data-status"] is { Length: > 0 } status
-        && !status.StartsWith("STREAMING|", StringComparison.Ordinal);
 }

@@ -1,6 +1,6 @@
 using NUnit.Framework;
 
-namespace PcmkKpatch.Tests.Cluster;
+namespace PcmkKpatch.Tests.Checks;
 
 public sealed class BaselineTests
 {
@@ -85,9 +85,9 @@ public sealed class BaselineTests
         string ofCBefore, string ofB, string ofC, bool isBack)
     {
         ClusterView Replicating(string toB, string toC) => With(
-            Views.Resource("db", "a", "Promoted"),
-            Views.Resource("db", "b", "Unpromoted"),
-            Views.Resource("db", "c", "Unpromoted")) with
+            Views.Resource("db", "a", "Promoted") with { Agent = "ocf:heartbeat:pgsql" },
+            Views.Resource("db", "b", "Unpromoted") with { Agent = "ocf:heartbeat:pgsql" },
+            Views.Resource("db", "c", "Unpromoted") with { Agent = "ocf:heartbeat:pgsql" }) with
         {
             Nodes =
             [
