@@ -32,6 +32,9 @@ internal sealed record WorldOptions
     /// <summary>How many of the last events are shown if a law is violated.</summary>
     public int TraceKept { get; init; } = 200;
 
+    /// <summary>Only the machines are simulated, without laws. They are named n1, n2 …, as in a CIB file.</summary>
+    public bool IsClusterInFile { get; init; }
+
     /// <summary>Wraps the ports of a node, for example to plant a mistake.</summary>
     public Func<NodePorts, SimNode, NodePorts> WrapPorts { get; init; } = (ports, _) => ports;
 }
@@ -57,9 +60,14 @@ internal sealed class World
         Laws = new LawBook(this);
         Cluster = new SimCluster(this);
         for (var i = 0; i < options.Nodes; i++)
-            Nodes.Add(new SimNode(this, i < 26 ? $"node{(char)('a' + i)}" : $"nodez{(char)('a' + i - 26)}"));
+        {
+            var name = i < 26 ? $"node{(char)('a' + i)}" : $"nodez{(char)('a' + i - 26)}";
+            Nodes.Add(new SimNode(this, options.IsClusterInFile ? $"n{i + 1}" : name));
+        }
+
         Admin = new SimAdmin(this);
-        Cluster.Membership.FormAtOnce();
+        if (!options.IsClusterInFile)
+            Cluster.Membership.FormAtOnce();
     }
 
     public WorldOptions Options { get; }

@@ -5,7 +5,7 @@ internal sealed class LawBook(World world)
 {
     private readonly WorldMarks _marks = new(world);
     private Transcript? _transcript;
-    private readonly Law[] _laws =
+    private readonly Law[] _laws = world.Options.IsClusterInFile ? [] :
     [
         new OneNodeAtATime(world),
         new StandbyHasToken(world),
