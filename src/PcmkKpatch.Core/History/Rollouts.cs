@@ -109,6 +109,9 @@ public sealed record PastRollout(IReadOnlyList<PastRun> Runs)
     /// <summary>A node tries again later, and none failed.</summary>
     public const string Postponed = "postponed";
 
+    /// <summary>A node has waited for a trial, and has had no run since. Nothing has gone wrong.</summary>
+    public const string Deferred = "deferred";
+
     /// <summary>A run continues.</summary>
     public const string UnderWay = "under way";
 
@@ -124,7 +127,8 @@ public sealed record PastRollout(IReadOnlyList<PastRun> Runs)
         [.. Runs.GroupBy(run => run.Node, StringComparer.Ordinal).Select(runs => runs.Last())];
 
     /// <summary>
-    /// <see cref="Patched"/>, <see cref="Failed"/>, <see cref="Postponed"/> or <see cref="UnderWay"/>.
+    /// <see cref="Patched"/>, <see cref="Failed"/>, <see cref="Postponed"/>, <see cref="Deferred"/> or
+    /// <see cref="UnderWay"/>.
     /// </summary>
     public string Outcome
     {
@@ -135,7 +139,9 @@ public sealed record PastRollout(IReadOnlyList<PastRun> Runs)
                 return UnderWay;
             if (last.Any(run => run.IsParked || !(run.Summary.IsGood || run.Summary.IsPostponed)))
                 return Failed;
-            return last.Any(run => run.Summary.IsPostponed) ? Postponed : Patched;
+            if (last.Any(run => run.Summary is { IsPostponed: true, IsDeferred: false }))
+                return Postponed;
+            return last.Any(run => run.Summary.IsDeferred) ? Deferred : Patched;
         }
     }
 
@@ -292,7 +298,9 @@ public static class RolloutHistory
             return false;
         var isDone = rollout.Exists(
             other => other.Node == run.Node && (other.Summary.IsGood || IsOtherBuild(other.Summary.Build, build)));
-        return !isDone && run.Summary.Began - rollout.Max(other => other.Summary.Ended) <= LongestBreak;
+        // The probation may be longer than any other break.
+        var hasWaited = rollout[^1].Summary.IsDeferred && rollout[^1].Node == run.Node;
+        return !isDone && (hasWaited || run.Summary.Began - rollout.Max(other => other.Summary.Ended) <= LongestBreak);
     }
 
     private static bool IsOtherPatchOfKernel(RunSummary run, RunSummary other) =>

@@ -73,25 +73,38 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
     /// <param name="histories">The last runs of all nodes.</param>
     /// <param name="policy">The agent's parameters.</param>
     /// <param name="now">The system clock.</param>
+    /// <param name="trialEnd">Until when a node waits for a trial between two runs, or null.</param>
+    /// <param name="update">The requested update, or null.</param>
     public static CompletionEstimate? Of(
-        ClusterView view, Token? token, IReadOnlyList<NodeHistory> histories, Policy policy, DateTimeOffset now)
+        ClusterView view, Token? token, IReadOnlyList<NodeHistory> histories, Policy policy, DateTimeOffset now,
+        DateTimeOffset? trialEnd = null, UpdateRequest? update = null)
     {
-        if (token is not { State: TokenState.Held, IsRehearsal: false })
+        var isBetweenRuns = token is { State: TokenState.Free } && trialEnd is not null;
+        if (token is null || !(isBetweenRuns || token is { State: TokenState.Held, IsRehearsal: false }))
             return null;
         var nodes = view.Nodes.Where(node => node.IsMember && (node.Name == token.Node || node.State.Length > 0))
             .ToList();
         var open = nodes.Count(node => node.Name == token.Node || NodeState.Parse(node.State).IsDue != false);
         var times = histories.Select(TimeOfLastRun).OfType<TimeSpan>().Order().ToList();
-        if (times.Count == 0)
+        if (times.Count == 0 || open == 0)
             return new CompletionEstimate(nodes.Count - open, nodes.Count, null);
         var perNode = times[times.Count / 2] + policy.Soak + policy.Pause;
-        // Each later node may wait until the changed ones have carried its services.
-        var trial = policy.HasTrials(withReboot: token.IsReboot) ? (open - 1) * policy.Soak : TimeSpan.Zero;
-        var laterRuns = (open - 1) * (perNode + s_betweenNodes);
         var state = NodeState.Parse(view.Node(token.Node)?.State ?? "");
-        var current = Remaining(perNode, token, now);
-        var certain = CertainTime(state, policy, now);
-        return new(nodes.Count - open, nodes.Count, (current > certain ? current : certain) + trial + laterRuns);
+        var current = (isBetweenRuns, state.IsHandover) switch
+        {
+            (true, _) => trialEnd!.Value - now + perNode,
+            (_, true) => perNode,
+            _ => Enumerable.Max([Remaining(perNode, token, now), CertainTime(state, policy, now)]),
+        };
+        var runs = current + ((open - 1) * (perNode + s_betweenNodes));
+        // Each later node may wait until the changed ones have carried its services.
+        var waits = policy.HasTrials(token.IsReboot || update is not null) ? open - (state.IsHandover ? 0 : 1) : 0;
+        var wait = update is { IsUndo: true } ? policy.Soak : Enumerable.Max([policy.Soak, policy.Probation]);
+        var left = runs + (waits * wait);
+        // An update shortens these waits to end in its window.
+        if (update is not null && policy.Timetable().Open(now) - now is { } window && window < left)
+            left = Enumerable.Max([window, runs + (waits * policy.Soak)]);
+        return new(nodes.Count - open, nodes.Count, left);
     }
 
     /// <summary>The estimate in one line.</summary>

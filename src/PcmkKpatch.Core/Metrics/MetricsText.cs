@@ -149,7 +149,10 @@ public static class MetricsText
         var withToken = last.Ended - last.TokenTaken;
         text.Gauge("last_run_info", "The last run that ended on this node, and its verdict.", new Sample(
             1, ("run", last.Id), ("verdict", last.Verdict.Word()), ("patch", last.Patch?.Name ?? "")));
-        text.Gauge("last_run_success", "Whether the last run on this node succeeded.", last.Verdict.IsSuccess());
+        text.Gauge(
+            "last_run_success",
+            "Whether the last run on this node succeeded, or only waits for a trial.",
+            last.Verdict.IsSuccess() || last.Verdict == Verdict.Deferred);
         text.Gauge(
             "last_run_start_timestamp_seconds", "When the last run started, in seconds since 1970.", last.Started);
         text.Gauge("last_run_end_timestamp_seconds", "When the last run ended, in seconds since 1970.", last.Ended);

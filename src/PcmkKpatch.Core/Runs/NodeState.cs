@@ -25,6 +25,7 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
     private const string Waiting = "waiting";
     private const string NeedsYou = "action-required";
     private const string Rehearsal = "rehearsal";
+    private const string Handover = "handover";
 
     /// <summary>No patch is due.</summary>
     public static NodeState Idle { get; } = new("idle");
@@ -43,6 +44,12 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
 
     /// <summary>The node is in its run, and that only continues if you act.</summary>
     public bool IsRunBlocked => Cause == NeedsYou;
+
+    /// <summary>The run only hands the services over. Only its progress says so.</summary>
+    public bool IsHandover => Cause == Handover;
+
+    /// <summary>The node is in service and unchanged, until the services have passed their trial.</summary>
+    public bool IsWaitingForTrial => Cause == Catalogue.TrialProbation.Id || Word == Verdict.Deferred.Word();
 
     /// <summary>The phase of the node's run; null if no run is under way there.</summary>
     public Phase? RunPhase => EnumText.Parse<Phase>(Word);
@@ -116,6 +123,8 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
 
     /// <summary>The run only continues if you act.</summary>
     public NodeState WithActionRequired() => this with { Cause = NeedsYou };
+
+    public NodeState AsHandover() => this with { Cause = Handover };
 
     /// <summary>The state of a node during this run.</summary>
     public static NodeState During(Run run)

@@ -78,6 +78,7 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
             if (Run.Phase == Phase.Parked && Message.Length > 0)
                 return NodeState.Parse(Message);
             var progress = NodeState.During(Run) with { Word = Run.Phase.Word(), Text = Message };
+            progress = Run.IsHandover ? progress.AsHandover() : progress;
             return ActionRequired ? progress.WithActionRequired() : progress;
         }
     }

@@ -104,6 +104,25 @@ public sealed class LiveStatusTests
         Assert.That(estimate!.Left, Is.EqualTo(TimeSpan.FromSeconds(left)));
     }
 
+    // A run takes 100 s, and the probation 600 s.
+    [TestCase("drain", "due", 100 + 600 + 101)]
+    [TestCase("confirm handover: waiting", "patched", 600 + 100)]
+    [TestCase("waiting trial.probation: a stays", "patched", 250 + 100)]
+    [TestCase("waiting trial.probation: a stays", "waiting trial.probation: a stays", 250 + 100 + 600 + 101)]
+    public void the_estimate_counts_the_wait_for_the_probation(string state, string other, int left)
+    {
+        NodeHistory[] histories = [new("a", [WithPhases(("load", 0), ("soak", 40))])];
+        var isWaiting = NodeState.Parse(state).IsWaitingForTrial;
+        var token = isWaiting ? Token.Free : Token.Held("a", "r", "b", s_now);
+        var policy = Waits(60) with { Probation = TimeSpan.FromMinutes(10) };
+        DateTimeOffset? end = isWaiting ? s_now.AddSeconds(250) : null;
+
+        var view = Cluster(("a", state), ("b", other));
+        var estimate = CompletionEstimate.Of(view, token, histories, policy, s_now, end);
+
+        Assert.That(estimate!.Left, Is.EqualTo(TimeSpan.FromSeconds(left)));
+    }
+
     [Test]
     public void without_a_rollout_there_is_no_estimate()
     {
@@ -206,7 +225,12 @@ public sealed class LiveStatusTests
     }
 
     private static Policy Waits(int soak = 0, int pause = 0) =>
-        Parameters.Defaults with { Soak = TimeSpan.FromSeconds(soak), Pause = TimeSpan.FromSeconds(pause) };
+        Parameters.Defaults with
+        {
+            Soak = TimeSpan.FromSeconds(soak),
+            Pause = TimeSpan.FromSeconds(pause),
+            Probation = TimeSpan.Zero,
+        };
 
     private static NodeHistory History(int seconds) => new("a", [Summary(seconds)]);
 

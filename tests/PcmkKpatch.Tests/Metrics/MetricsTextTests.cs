@@ -230,6 +230,16 @@ public sealed class MetricsTextTests
     }
 
     [Test]
+    public void a_deferred_run_is_no_failure()
+    {
+        var last = Run(Phase.Release) with { Verdict = Verdict.Deferred };
+
+        Assert.That(
+            MetricsText.Of(s_view with { Last = Fact.Known<Run?>(last) }),
+            Does.Contain("last_run_success 1\n").And.Contain("verdict=\"deferred\""));
+    }
+
+    [Test]
     public void a_reboot_is_due_for_a_newer_kernel_or_by_the_end_of_life_table()
     {
         var table = EndOfLife.Parse("end-of-life 1\nkernel 5.14.0-1 2026-11-26\npatch kpatch_1_1 2027-01-31\n", out _)!;

@@ -23,7 +23,8 @@ public sealed class Handover(ClusterView view, Policy policy, Work work, IImpact
 
     /// <summary>Why this node gets no handover. Null if it gets one.</summary>
     /// <param name="drain">The forecast of its drain.</param>
-    public string? FindWhyNot(Forecast drain)
+    /// <param name="interruptedByReturn">What its return moves, if that was simulated after the runs before it.</param>
+    public string? FindWhyNot(Forecast drain, IReadOnlyList<string>? interruptedByReturn = null)
     {
         var hasData = new ServiceLoad(view, [drain.Node]).Instances.Any(one =>
             one.Resource.Role is "Promoted" or "Unpromoted" && AgentProfile.Of(one.Resource).HoldsData);
@@ -36,7 +37,7 @@ public sealed class Handover(ClusterView view, Policy policy, Work work, IImpact
         // You have allowed that in allow_stranded. But only data is worth a second stop.
         if (!hasData && drain.Stops is [var stopped, ..])
             return $"{stopped.Resource} would be stopped twice";
-        return forecast.InterruptedByReturn(drain.Node) is [_, ..] services
+        return (interruptedByReturn ?? forecast.InterruptedByReturn(drain.Node)) is [_, ..] services
             ? $"{string.Join(", ", services)} would move again when {drain.Node} returns"
             : null;
     }

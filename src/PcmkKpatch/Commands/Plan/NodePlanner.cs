@@ -128,7 +128,9 @@ internal sealed class NodePlanner(
             issues.RemoveAll(issue => issue.Id == Catalogue.FleetOldestAlone.Id);
         var levels = policy.Levels(drain, isRebooted);
         // Another node knows best what it waits for. A missing permission is reported once for the whole cluster.
-        var isWaiting = !plan.ReadNow && NodeState.Parse(node.State).IsKeptWaiting;
+        // No check knows that a node waits for a trial, not even on that node.
+        var state = NodeState.Parse(node.State);
+        var isWaiting = state.IsKeptWaiting && (!plan.ReadNow || (state.IsWaitingForTrial && !_isRehearsal));
         if (isWaiting && !_isNewRequest && AtLevel(GateLevel.Refuse, levels, issues).Count == 0)
             issues.Add(PublishedWork.WithRemedy(Catalogue.PlanWaiting.With(node.Name, plan.State!), node));
         var reboots = drain == DrainMode.None && Preflight.StopsEverything(policy, drain);

@@ -133,15 +133,19 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         var drains = wholeDrains.Await();
         var nodes = Sort(planned, rollout.Order)
             .ConvertAll(plan => plan with { Drain = drains.GetValueOrDefault(plan.Name) ?? plan.Drain });
-        var trial = purpose != PlanPurpose.Rollout || view == Nothing
+        var work = planner.GuessWork(nodes);
+        var handovers = new PlanHandovers(view, policy, work, ports.Forecast, nodes);
+        var trial = purpose is not (PlanPurpose.Rollout or PlanPurpose.Update) || view == Nothing
             ? null
-            : PlanTrial.Of(view, new TrialPlanner(view, known.Histories), nodes, rollout, policy);
-        var estimate = RolloutEstimate.Of(view, rollout.Order, known.Histories, policy, planner.GuessWork(nodes));
-        var ofTrial = (trial?.WaitingNodes.Count ?? 0) * policy.Soak;
+            : PlanTrial.Of(view, new TrialPlanner(view, known.Histories), nodes, rollout, policy, handovers);
+        var estimate = RolloutEstimate.Of(view, rollout.Order, known.Histories, policy, work);
+        // A handover only drains its node, and lets it return.
+        var ofMoves = RolloutEstimate.Of(view, rollout.Order, known.Histories, policy, Work.None).OfOne - policy.Soak;
+        var ofTrial = TimeSpan.FromSeconds(trial?.Seconds ?? 0) + ((trial?.Handovers.Count ?? 0) * ofMoves);
         return report with
         {
             Order = rollout.Order,
-            Interruptions = rollout.Interruptions,
+            Interruptions = PlanRollout.AddStops(rollout.Interruptions, trial?.StoppedTwice ?? []),
             Trial = trial,
             EstimatedSeconds = (long)Math.Round(estimate.OfOne.TotalSeconds),
             EstimatedFrom = estimate.Source.Word(),

@@ -59,6 +59,12 @@ internal sealed class PlanRollout(
     /// <summary>The first transition of the drain moves or stops something, so another one may follow.</summary>
     public static bool MayContinue(NodePlan plan) => plan.Drain?.ListActions().Any() == true;
 
+    /// <summary>Counts one more interruption for each of these services.</summary>
+    public static IReadOnlyList<ServiceInterruptions>? AddStops(
+        IReadOnlyList<ServiceInterruptions>? known, IEnumerable<string> services) => known is null
+        ? null
+        : Count(known.SelectMany(one => Enumerable.Repeat(one.Service, one.Times)).Concat(services));
+
     private int MemberCount => view.Nodes.Count(node => node.IsMember);
 
     private LikelyRollout Play(List<string> sorted, List<string> drained, Token? token)
@@ -76,7 +82,8 @@ internal sealed class PlanRollout(
         if (failure is not null)
             return new(sorted, null, null) { Note = $"the rollout could not be simulated: {failure}" };
         var estimated = runs.Count(run => run.IsEstimated);
-        return new([.. runs.Select(run => run.Node).Union(sorted)], CountInterruptions(runs), runs)
+        var interruptions = Count(runs.SelectMany(run => run.Interrupted));
+        return new([.. runs.Select(run => run.Node).Union(sorted)], interruptions, runs)
         {
             Note = estimated == 0
                 ? null
@@ -85,9 +92,9 @@ internal sealed class PlanRollout(
         };
     }
 
-    private static IReadOnlyList<ServiceInterruptions> CountInterruptions(List<SimulatedRun> runs) =>
+    private static IReadOnlyList<ServiceInterruptions> Count(IEnumerable<string> interrupted) =>
     [
-        .. runs.SelectMany(run => run.Interrupted).CountBy(service => service)
+        .. interrupted.CountBy(service => service)
             .Select(count => new ServiceInterruptions(count.Key, count.Value))
             .OrderByDescending(service => service.Times).ThenBy(service => service.Service, StringComparer.Ordinal),
     ];

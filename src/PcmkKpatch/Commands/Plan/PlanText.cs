@@ -53,14 +53,19 @@ internal static class PlanText
             var services => $"{Count(services.Sum(service => service.Times))}: {string.Join(", ", services)}",
         });
 
-        if (report.Trial is { } trial)
-            Print("Trial", trial.Summary);
-        if (report.Trial?.WithoutRefuge is { Count: > 0 } exposed)
-            Print("Refuge", $"none for {string.Join(", ", exposed)}: if the change is bad, no unchanged node is left");
+        foreach (var (head, text) in report.Trial?.Lines() ?? [])
+            Print(head, text);
+        Print("Takes", DescribeTime(report));
+    }
+
+    public static string DescribeTime(PlanReport report)
+    {
         var source = report.EstimatedByHistory ? $"the last {report.EstimatedFrom}" : "the parameters";
         var nodes = report.Order.Count;
         var all = nodes > 1 ? $"; {Time(report.EstimatedSecondsOfAll)} for all {nodes}" : "";
-        Print("Takes", $"about {Time(report.EstimatedSeconds)} a node, estimated from {source}{all}");
+        if (nodes == 1 && report.Trial is { Seconds: > 0 })
+            all = $"; {Time(report.EstimatedSecondsOfAll)} with the trial";
+        return $"about {Time(report.EstimatedSeconds)} a node, estimated from {source}{all}";
     }
 
     private static void PrintNode(NodePlan node)

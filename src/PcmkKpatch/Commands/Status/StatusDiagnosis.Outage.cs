@@ -53,7 +53,10 @@ internal sealed partial class StatusDiagnosis
     private static Advice PutFirst(Issue issue, Advice advice)
     {
         string?[] steps = [issue.Remedy, advice.WhatToDo];
-        return new($"{issue.Why}; {advice.Summary}", string.Join(". Then ", steps.Where(step => step?.Length > 0)));
+        return new($"{issue.Why}; {advice.Summary}", string.Join(". Then ", steps.Where(step => step?.Length > 0)))
+        {
+            IsOnlyOfServices = advice.WhatToDo is null,
+        };
     }
 
     // A change may kill a service long after its trial. While the cluster recovers it, it counts as moving.

@@ -94,7 +94,8 @@ internal sealed partial class StatusDiagnosis
             return new($"{token.Node}: {WhyOf(state)}", AskOn(token.Node));
         if (query.Outage.Unknown is { } unknown)
             return new($"a service is down, and it may need {token.Node}: {unknown}", "see what is down: pcs status");
-        var doing = token.IsRehearsal ? "is in a rehearsal" : "is being patched";
+        var doing = state.IsHandover ? "hands its services over, and returns unchanged" : "is being patched";
+        doing = token.IsRehearsal ? "is in a rehearsal" : doing;
         if (query.TokenIsOld)
         {
             return new(

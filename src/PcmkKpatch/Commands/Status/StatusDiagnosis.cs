@@ -8,6 +8,9 @@ internal sealed record Advice(string Summary, string? WhatToDo)
 
     /// <summary>The node that is in its run cannot be asked, so it is unknown whether you must act.</summary>
     public bool IsUnknown { get; init; }
+
+    /// <summary>A service is down, but the rollout itself does not need you.</summary>
+    public bool IsOnlyOfServices { get; init; }
 }
 
 /// <summary>
@@ -65,7 +68,10 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         // Nothing is urgent, but the next rollout would wait for this.
         if (ClusterChecks.Check(View).FirstOrDefault() is { } issue)
             return new($"{idle}; {issue.Why}", null) { Hint = issue.Remedy };
-        var waiting = View.Nodes.Select(node => NodeState.Parse(node.State)).FirstOrDefault(one => one.IsKeptWaiting);
+        var states = View.Nodes.Select(node => NodeState.Parse(node.State)).ToList();
+        if (states.Find(state => state.IsWaitingForTrial) is { } trial)
+            return new($"the rollout is in a trial: {WhyOf(trial)}", null);
+        var waiting = states.Find(state => state.IsKeptWaiting);
         return new(waiting is null ? idle : $"{idle}; {WhyOf(waiting)}", null);
     }
 
@@ -141,7 +147,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         foreach (var history in query.Cluster.Histories)
         {
             var isWaiting = NodeState.Parse(View.Node(history.Node)?.State ?? "").IsKeptWaiting;
-            if (isWaiting && history.Runs is [{ IsPostponed: true } last, ..])
+            if (isWaiting && history.Runs is [{ IsPostponed: true, IsDeferred: false } last, ..])
                 return new($"{history.Node} was not patched at {TimeText.Utc(last.Ended)}: {last.Reason}", null);
         }
 

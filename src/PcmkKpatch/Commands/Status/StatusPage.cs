@@ -35,7 +35,9 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
         // If you must act, nobody knows when it ends.
         if (report.WhatToDo is not null || report.IsUnknown)
             yield break;
-        if (CompletionEstimate.Of(cluster.View, Token, cluster.Histories, policy, query.Now) is { Nodes: > 0 } estimate)
+        var estimate = CompletionEstimate.Of(
+            cluster.View, Token, cluster.Histories, policy, query.Now, cluster.TrialEnd, cluster.Update);
+        if (estimate is { Nodes: > 0 })
         {
             var share = (double)estimate.Done / estimate.Nodes;
             yield return LiveLine.WithBar("Progress", share, estimate.Describe(query.Now));

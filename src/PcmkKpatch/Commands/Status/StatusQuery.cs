@@ -181,6 +181,7 @@ internal sealed record ClusterQuery(
                 Policy = configured.OrNull()?.Policy.OrNull(),
                 AgentIssue = FindAgentIssue(configured, view),
                 Lacks = lacks.Await(),
+                TrialEnd = ReadTrialEnd(view),
                 LeftBans = BanChecks.Check(
                     bans.Await(), records.Token, view, () => Fact.IsTrue(PacemakerCluster.IsIdle)),
             };
@@ -247,6 +248,9 @@ internal sealed record ClusterQuery(
     /// <summary>What each node has published about a patch that it lacks.</summary>
     public IReadOnlyDictionary<string, string> Lacks { get; init; } = new Dictionary<string, string>();
 
+    /// <inheritdoc cref="ReadTrialEnd"/>
+    public DateTimeOffset? TrialEnd { get; init; }
+
     /// <summary>Names the fail counts that a run has left behind; null if there are none.</summary>
     public Issue? LeftBans { get; init; }
 
@@ -257,6 +261,14 @@ internal sealed record ClusterQuery(
     public IReadOnlyList<string> LeftInStandby => [.. InOurStandby.Where(node => Token?.HasRunOn(node) != true)];
 
     public static ClusterConfig ReadConfig() => Cib.Parse(CibAdmin.Query().WithoutHistories()).GetClusterConfig();
+
+    /// <summary>Until when a node waits between two runs. Null if none does, and then this starts no process.</summary>
+    public static DateTimeOffset? ReadTrialEnd(ClusterView view) =>
+        view.Nodes.Any(node => NodeState.Parse(node.State).IsWaitingForTrial)
+            ? TrialQuestion
+                .FindBetweenRuns(NodeAttributes.ReadPrivate(AttributeNames.Trial), () => view, DateTimeOffset.UtcNow)
+                .Max(waiting => waiting.Question.Until)
+            : null;
 
     private static Issue? FindAgentIssue(Fact<ClusterConfig> configured, ClusterView view)
     {

@@ -82,9 +82,10 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
         var hasFailed = isCurrent && token is { State: TokenState.Halted or TokenState.Parked }
             && (isGone || !request.Answers(token));
         if (isGone && !hasFailed && token is not { State: TokenState.Held })
-            return DescribeEnd(request, query);
+            return WithOutage(DescribeEnd(request, query), advice);
         // A halt does not keep the nodes from getting ready, and a failure before its time may be fixed by then.
-        var isBlocked = advice.WhatToDo is not null && !(request.At > query.Now) && IsInTheWay(request, query);
+        var isBlocked = advice is { WhatToDo: not null, IsOnlyOfServices: false } && !(request.At > query.Now)
+            && IsInTheWay(request, query);
         if (isBlocked && (HasLasted(true) || (hasFailed && (isGone || request.IsAgreed))))
             return new(UpdateEnd.Failed, advice.Summary, advice.WhatToDo);
         _ = HasLasted(isBlocked);
@@ -92,6 +93,11 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
             wish.Say(_said = advice.Summary);
         return null;
     }
+
+    // Law 8.
+    private static UpdateReport WithOutage(UpdateReport end, Advice advice) => advice.IsOnlyOfServices
+        ? new(end.End, $"{end.Summary}. But {advice.Summary}", advice.WhatToDo)
+        : end;
 
     private bool HasLasted(bool isBlocked)
     {

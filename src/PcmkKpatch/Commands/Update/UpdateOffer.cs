@@ -59,6 +59,9 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
         When = DescribeStart(request, policy),
         Interruptions = request.Failure is null ? plan.Interruptions?.Select(one => $"{one}").ToList() : null,
         Warnings = warnings,
+        // The plan does not know which nodes have the update, and an undo does not wait for the probation.
+        Trial = request.IsUndo ? null : plan.Trial,
+        EstimatedSeconds = request.IsUndo ? null : plan.EstimatedSecondsOfAll,
     };
 
     public void Print(UpdateProposal proposal, UpdateRequest request)
@@ -99,7 +102,8 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
             { IsUndo: true } => "Each that has the update is drained once, and rebooted",
             _ => "Each is drained once, updated and rebooted",
         };
-        Write("Order", $"{string.Join(", ", proposal.Nodes)} (likely). {what}");
+        var handovers = proposal.Trial?.Handovers.Count > 0 ? ". A handover drains a node once more" : "";
+        Write("Order", $"{string.Join(", ", proposal.Nodes)} (likely). {what}{handovers}");
         foreach (var node in plan.Nodes.Where(node => !proposal.Nodes.Contains(node.Name)))
             Write("Left out", $"{node.Name}: {node.NotPatched}");
         Write("Expect", proposal.Interruptions switch
@@ -108,6 +112,10 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
             [] => "no service is interrupted",
             var services => $"interruptions: {string.Join(", ", services)}",
         });
+        foreach (var (head, text) in proposal.Trial?.Lines() ?? [])
+            Write(head, text);
+        if (proposal.EstimatedSeconds is not null)
+            Write("Takes", PlanText.DescribeTime(plan));
         Write("When", proposal.When);
         Write("Note", NoEarlyReturn);
         foreach (var (head, text) in warnings.SelectMany(issue => issue.Lines("Warning")))

@@ -107,6 +107,12 @@ internal sealed record UpdateProposal(
     /// <summary>How often each service is interrupted. Null if that is unknown.</summary>
     public IReadOnlyList<string>? Interruptions { get; init; }
 
+    /// <summary>Null for an undo.</summary>
+    public PlanTrial? Trial { get; init; }
+
+    /// <summary>How long all runs take, with their trials. Null for an undo.</summary>
+    public long? EstimatedSeconds { get; init; }
+
     public IReadOnlyList<Issue> Warnings { get; init; } = [];
 
     /// <summary>The node that has made it would get other packages, or another kernel.</summary>

@@ -140,6 +140,14 @@ internal sealed class OtherRunTests : IDisposable
     }
 
     [Test]
+    public void status_does_not_say_that_a_node_is_patched_in_its_handover()
+    {
+        Publishes(AttributeNames.Progress, "confirm handover: waiting until the replicas have caught up");
+
+        Assert.That(_box.Verb("status").Output, Does.Contain("\nRollout  n2 hands its services over"));
+    }
+
+    [Test]
     public void a_monitor_notifies_once_if_the_node_is_down_during_its_run([Values] bool isDown)
     {
         if (isDown)

@@ -68,6 +68,22 @@ internal sealed partial class ReportTests : IDisposable
     }
 
     [Test]
+    public void a_handover_is_no_failure_and_its_interruptions_count([Values] bool hasEnded)
+    {
+        var handover = Reports.Run("n2", Reports.Begin.AddMinutes(2), Verdict.Deferred, "run-2", "n1");
+        var real = Reports.Run("n2", Reports.Begin.AddHours(25), Verdict.Patched, "run-3", "n1");
+        Tell("n1", Reports.Run("n1", Reports.Begin, Verdict.Patched, "run-1", "n2"));
+        Tell("n2", hasEnded ? [real, handover] : [handover]);
+
+        using var report = Json();
+        var rollout = report.RootElement.GetProperty("rollouts").EnumerateArray().Single();
+
+        Assert.That(rollout.GetProperty("outcome").GetString(), Is.EqualTo(hasEnded ? "patched" : "deferred"));
+        Assert.That(Words(Report().Output), Does.Contain($"Down {(hasEnded ? 12 : 8)} interruptions"));
+        Assert.That(_box.Verb("status").Output, Does.Not.Contain("was not patched"));
+    }
+
+    [Test]
     public void the_json_output_has_the_same_content()
     {
         Rolled();
@@ -278,8 +294,8 @@ internal sealed partial class ReportTests : IDisposable
 
     private void Keep(Run run) => new HistoryFolder(_box.State("history")).Keep(run);
 
-    private void Tell(string node, Run run) =>
-        _cib.SetProperty(CibHistory.IdOf(node), NodeHistory.Text(run.Node, [run]));
+    private void Tell(string node, params Run[] runs) =>
+        _cib.SetProperty(CibHistory.IdOf(node), NodeHistory.Text(runs[0].Node, runs));
 
     private Answer Report(params string[] options) => _box.Verb(["report", .. options]);
 

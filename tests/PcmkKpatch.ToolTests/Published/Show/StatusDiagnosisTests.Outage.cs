@@ -15,6 +15,17 @@ public sealed partial class StatusDiagnosisTests
         Assert.That((advice.IsUnknown, advice.WhatToDo is null), Is.EqualTo((isUnknown, isUnknown)));
     }
 
+    [TestCase("waiting trial.probation: n2 stays unchanged")]
+    [TestCase("deferred: n2 stays unchanged")]
+    public void a_node_that_waits_for_a_trial_was_not_refused(string state)
+    {
+        var deferred = Support.Runs.Full with { Verdict = Verdict.Deferred };
+        var history = NodeHistory.Parse(NodeHistory.Text("n2", [deferred]));
+        var cluster = With(Token.Free, Published("kpatch-state", state)) with { Histories = [history!] };
+
+        Says(cluster, "^the rollout is in a trial: n2 stays unchanged$", null);
+    }
+
     [Test]
     public void a_service_that_is_down_after_a_failure_needs_you()
     {
