@@ -44,7 +44,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         }
 
         run = run with { Policy = policy };
-        new Halts(Ports.Halts).Remember(token);
+        new Halts(Ports.Halts).Remember(token, Ports.Journal.ReadLast);
         return EvacuationSteps.ParkAfterTrial(run, token) ?? AcquireForWork(run, token);
     }
 

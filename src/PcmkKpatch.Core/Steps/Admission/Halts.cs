@@ -20,10 +20,18 @@ public sealed class Halts(IHalts halts)
     /// This node waits because of the token. So it still knows the halt if the node that has failed is down, or if no
     /// run has written it, as after "release". If attrd fails, the next step publishes it.
     /// </summary>
-    internal void Remember(Token? token)
+    /// <param name="token">The token.</param>
+    /// <param name="readLast">
+    /// Reads this node's last run. If "resume" did not find the halt of that run, the next worker would repeat it.
+    /// </param>
+    internal void Remember(Token? token, Func<Run?> readLast)
     {
-        if (token is { State: TokenState.Halted })
-            _ = Attempt.Run(() => halts.Publish(new Halt(token.Node, token.Run)));
+        if (token is not { State: TokenState.Halted })
+            return;
+        _ = Attempt.Run(() => halts.Publish(
+            readLast() is { HasHalted: true } last && last.Id != token.Run && !halts.ReadResumed().Contains(last.Id)
+                ? new Halt(last.Node, last.Id)
+                : new Halt(token.Node, token.Run)));
     }
 
     /// <summary>

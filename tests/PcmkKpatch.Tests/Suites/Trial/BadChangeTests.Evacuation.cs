@@ -153,6 +153,23 @@ public sealed partial class BadChangeTests
         Assert.That((story.InOurStandby(story.A), story.Token.State), Is.EqualTo((false, TokenState.Halted)));
     }
 
+    // The run that waited has halted the rollout, and then the failed node.
+    [Test]
+    public void one_resume_ends_both_halts_of_a_failed_trial()
+    {
+        var (story, bad) = Begin(nodes: 2, Change.Patch, "app", Harm.Die, seconds: 20);
+        story.Until(() => story.Token.State == TokenState.Parked && story.InOurStandby(story.A), "it parks", s_long);
+        bad.End();
+        story.World.Admin.Abort(story.A);
+        story.World.Run(TimeSpan.FromMinutes(2));
+        story.B.Worker.Terminate("stop");
+
+        story.World.Admin.Resume();
+        story.World.Admin.RepairResources();
+
+        story.Until(() => story.Token.IsHeldOn(story.B.Name), "the rollout continues", 2 * s_long);
+    }
+
     [Test]
     public void an_abort_of_an_evacuation_waits_for_a_standby_that_is_written_late()
     {
