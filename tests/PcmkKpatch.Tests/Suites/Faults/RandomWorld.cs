@@ -71,19 +71,30 @@ internal static class RandomWorld
             world.Nodes.ForEach(node => (node.Disk.Boot.ServiceInstalled, node.Disk.Boot.Enabled) = (false, false));
         if (more.Next(4) == 0 && world.Nodes.Count < 32)
             DrawUpdate(world, more);
-        if (more.Next(4) == 0)
+        DrawServices(world, more);
+        return world;
+    }
+
+    private static void DrawServices(World world, Random random)
+    {
+        var resources = world.Cluster.Resources;
+        if (random.Next(4) == 0)
         {
-            world.Cluster.Resources.DatabaseAgent = SimResources.Mysql;
+            resources.DatabaseAgent = SimResources.Mysql;
+            resources.TimeToCatchUp = random.Seconds(0, 20);
             ((Chaos)world.Faults).Add(ClusterIncidents.ReplicasLag);
         }
 
-        return world;
+        // It moves back, so that node gets no handover. Without a probation, a patch could crash it again and again.
+        if (random.Next(4) == 0 && world.Policy.Probation > TimeSpan.Zero)
+            resources.Homes["app"] = world.Nodes[1];
     }
 
     // It only harms one service. A crash is left out, because without a probation it would never end.
     private static BadChange? DrawBadPatch(World world, Random random) => random.Next(4) != 0 ? null : new BadChange(
         world, node => node.Kernel.HasInForce(SimDisk.Patch(1).Name), ((string[])["db", "vip", "app"])[random.Next(3)],
-        random.Next(2) == 0 ? Harm.Die : Harm.Warn, random.Seconds(0, 2 * world.Policy.Soak.TotalSeconds)).Begin();
+        ((Harm[])[Harm.Die, Harm.Hang, Harm.Warn, Harm.Warn])[random.Next(4)],
+        random.Seconds(0, 2 * world.Policy.Soak.TotalSeconds)).Begin();
 
     // An administrator requests an update, and may withdraw it or take it back.
     private static void DrawUpdate(World world, Random random)
