@@ -152,7 +152,7 @@ def test_it_is_tried_by_hand(rollout, typist):
     typist.type("pcs resource disable kpatch-clone; crm_resource --wait")
     rollout.wait_stopped()
     rollout.install_patch()
-    typist.type("pcs resource update kpatch op start timeout=10min")
+    typist.type("pcs resource update kpatch op start timeout=30min")
     typist.type("pcs resource debug-start kpatch --full", timeout=300)
     assert rollout.patched(1)
     typist.type("pcs resource debug-stop kpatch")

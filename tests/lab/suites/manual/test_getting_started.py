@@ -76,7 +76,7 @@ def walk(rollout: Rollout) -> None:
 
     page.type("pcs resource disable kpatch-clone; crm_resource --wait")
     rollout.wait_stopped()
-    page.type("pcs resource update kpatch op start timeout=10min")
+    page.type("pcs resource update kpatch op start timeout=30min")
     rollout.install_patch()
     page.type("pcs resource debug-start kpatch --full", timeout=900)
     assert rollout.patched(1) and not rollout.patched(2)
