@@ -44,13 +44,14 @@ internal abstract class DatabaseTool(Func<string, string?> parameter)
 
     // The failure is published. So it has neither the arguments, nor what the tool has printed (law 17).
     protected static string Run(
-        string name, string program, string[] arguments, params (string Name, string? Value)[] environment)
+        string name, string program, string[] arguments, (string Name, string? Value)[]? environment = null,
+        string? input = null)
     {
-        var set = environment.Where(one => one.Value is not null).ToDictionary(one => one.Name, one => one.Value!);
+        var set = environment?.Where(one => one.Value is not null).ToDictionary(one => one.Name, one => one.Value!);
         ToolAnswer answer;
         try
         {
-            answer = Tool.TryRun(program, arguments, s_deadline, set);
+            answer = Tool.TryRun(program, arguments, s_deadline, set, input);
         }
         catch (ToolFailedException e)
         {
@@ -95,7 +96,7 @@ internal sealed class RedisCli(Func<string, string?> parameter) : DatabaseTool(p
     private string Call(params string[] words) => Run(
         "redis-cli", Parameter("client_bin") ?? "/usr/bin/redis-cli",
         ["-s", $"{Parameter("rundir") ?? "/var/run/redis"}/{Parameter("socket_name") ?? "redis.sock"}", .. words],
-        ("REDISCLI_AUTH", ReadSetting("requirepass")));
+        [("REDISCLI_AUTH", ReadSetting("requirepass"))]);
 
     private string? ReadSetting(params string[] names)
     {
@@ -122,7 +123,7 @@ internal sealed class Sqlcmd(Func<string, string?> parameter) : DatabaseTool(par
         var rows = Run(
             "sqlcmd", Array.Find(places, File.Exists) ?? "sqlcmd",
             ["-S", $"localhost,{Parameter("port") ?? "1433"}", "-C", "-b", "-h", "-1", "-W", "-Q", query],
-            ("SQLCMDUSER", login.ElementAtOrDefault(0)), ("SQLCMDPASSWORD", login.ElementAtOrDefault(1)));
+            [("SQLCMDUSER", login.ElementAtOrDefault(0)), ("SQLCMDPASSWORD", login.ElementAtOrDefault(1))]);
         // A login without the right to view the group gets no rows.
         return replicas.Select(replica =>
             FindRows(rows, replica) is [var row, ..] ? CaughtUpIf(row.Length == 0) : ReplicaState.Unknown);

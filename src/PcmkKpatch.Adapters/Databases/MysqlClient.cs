@@ -79,7 +79,7 @@ internal sealed class MysqlClient(string resource, Func<string, string?> paramet
             "--no-defaults", "--connect-timeout=5", "--vertical", $"--execute={statements}",
             $"--user={Parameter("replication_user") ?? "root"}", .. server,
         ],
-        ("MYSQL_PWD", Parameter("replication_passwd")));
+        [("MYSQL_PWD", Parameter("replication_passwd"))]);
 
     // A place in the binary log of a server. Its files are named like bin.000012.
     private sealed record Position(string Server, long File, long Offset)

@@ -72,15 +72,17 @@ internal sealed class Psql(Func<string, string?> parameter, bool isPaf) : Databa
     // Each command of the script is a transaction of its own, and so sees new positions.
     private string Call(string script, string? owner, string psql, string? user)
     {
-        const string Options = "--no-psqlrc --no-password --quiet --no-align --tuples-only --set=ON_ERROR_STOP=1";
+        string[] options = ["--no-psqlrc", "--no-password", "--quiet", "--no-align", "--tuples-only"];
         var host = isPaf ? Parameter("pghost") ?? "/tmp" : Parameter("pghost") ?? Parameter("socketdir");
-        const string Feed = $"printf '%s\\n' \"$1\" | \"$0\" {Options}";
         return Run(
-            "psql", "runuser", ["--user", owner ?? "postgres", "--", "sh", "-c", Feed, psql, script],
-            ("PGHOST", host),
-            ("PGPORT", Parameter("pgport")),
-            ("PGDATABASE", isPaf ? "postgres" : Parameter("pgdb") ?? "template1"),
-            ("PGUSER", user),
-            ("PGPASSWORD", user is null ? null : Parameter("monitor_password")));
+            "psql", "runuser", ["--user", owner ?? "postgres", "--", psql, .. options, "--set=ON_ERROR_STOP=1"],
+            [
+                ("PGHOST", host),
+                ("PGPORT", Parameter("pgport")),
+                ("PGDATABASE", isPaf ? "postgres" : Parameter("pgdb") ?? "template1"),
+                ("PGUSER", user),
+                ("PGPASSWORD", user is null ? null : Parameter("monitor_password")),
+            ],
+            input: script);
     }
 }

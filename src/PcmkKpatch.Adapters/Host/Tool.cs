@@ -31,8 +31,8 @@ internal sealed record ToolAnswer(int ExitCode, ArraySegment<byte> Bytes, string
 
 /// <summary>
 /// Starts processes. A tool is found in fixed folders and runs without a shell, in a clean
-/// environment, in the folder / and with standard input closed. At the deadline it is killed with its children. If it
-/// cannot be killed, we stop waiting for it. Every failure is a <see cref="ToolFailedException"/>.
+/// environment, in the folder / and without the caller's standard input. At the deadline it is killed with its
+/// children. If it cannot be killed, we stop waiting for it. Every failure is a <see cref="ToolFailedException"/>.
 /// </summary>
 internal static class Tool
 {
@@ -79,12 +79,13 @@ internal static class Tool
     /// <exception cref="ToolFailedException">It is not installed, too slow, killed, or prints without end.</exception>
     public static ToolAnswer TryRun(
         string name, IReadOnlyList<string> arguments, TimeSpan? deadline = null,
-        IReadOnlyDictionary<string, string>? environment = null)
+        IReadOnlyDictionary<string, string>? environment = null, string? input = null)
     {
         var limit = deadline ?? s_usualDeadline;
         using var clock = new CancellationTokenSource(limit);
         MemoryStream output = new(), errors = new();
         var command = Describe(name, arguments, environment)
+            .WithStandardInputPipe(input is null ? PipeSource.Null : PipeSource.FromString(input, Encoding.UTF8))
             .WithStandardOutputPipe(Bounded(output, clock)).WithStandardErrorPipe(Bounded(errors, clock));
         ToolFailedException Failure(int? exitCode, string why, bool tooSlow = false) =>
             new(CommandLine(name, arguments), exitCode, why) { TooSlow = tooSlow };

@@ -14,7 +14,7 @@ internal static class PackageFile
     }
 
     /// <summary>Extracts one of its files.</summary>
-    /// <param name="archive">A new file for cpio to read, because our tools have no standard input.</param>
+    /// <param name="archive">A new file for cpio to read.</param>
     public static byte[] Extract(string file, string path, string archive)
     {
         File.WriteAllBytes(archive, Read("rpm2cpio", file));

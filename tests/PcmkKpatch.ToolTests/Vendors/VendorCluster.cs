@@ -222,5 +222,5 @@ internal sealed class VendorCluster : IDisposable
         """;
 
     public static string PostgresqlStatus(string standbys) =>
-        $@"case $* in *SHOW*) echo 'on\n{standbys}' ;; *) echo 'n1|there\nn2|there\nn3|there' ;; esac";
+        $@"case $(cat) in *SHOW*) echo 'on\n{standbys}' ;; *) echo 'n1|there\nn2|there\nn3|there' ;; esac";
 }
