@@ -49,13 +49,14 @@ internal sealed class FirstReleaseClusterTests
     }
 
     [TestCaseSource(nameof(All))]
-    public void only_the_releases_before_the_last_one_prevent_a_run(ReleasedSample sample)
+    public void only_the_releases_before_0_2_0_prevent_a_run(ReleasedSample sample)
     {
         using var cib = Load(sample);
 
         var view = PacemakerCluster.View(CrmMon.Ask(), "node1", quorumByMembership: true, isDcIdle: true);
 
-        Assert.That(FirstReleaseNodes.Check(Token.Free, view).Any(), Is.EqualTo(sample.Commit != "711010fe"));
+        var isBefore = sample.Commit is "ea0d886" or "7463dd3f";
+        Assert.That(FirstReleaseNodes.Check(Token.Free, view).Any(), Is.EqualTo(isBefore));
     }
 
     private static CibFile Load(ReleasedSample sample)

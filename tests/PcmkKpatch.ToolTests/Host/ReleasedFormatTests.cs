@@ -127,13 +127,21 @@ internal sealed class ReleasedFormatTests(string commit)
 
         var opened = stored.Select(text => NodeHistory.Parse(text)!);
 
-        var written = opened.Select(history => NodeHistory.Text(history.Node, history.Runs.Select(ToRun)));
         Assert.That(stored, Is.Not.Empty);
-        Assert.That(written.Select(WithoutNewWords), Is.EqualTo(stored.Select(EndPhasesInTime)));
+        Assert.That(opened.Select(WriteAgain).Select(WithoutNewWords), Is.EqualTo(stored.Select(EndPhasesInTime)));
     }
 
-    // A trial has these words in addition.
-    private static string WithoutNewWords(string history) => Regex.Replace(history, " also= load=[0-9a-f]+", "");
+    // No run can be made from the digest of its load. So that is written as it was read.
+    private static string WriteAgain(NodeHistory history)
+    {
+        var loads = new Queue<string>(history.Runs.Select(run => run.Trial?.Load).OfType<string>());
+        var written = NodeHistory.Text(history.Node, history.Runs.Select(ToRun));
+        return Regex.Replace(written, "(?<= load=)[0-9a-f]+", _ => loads.Dequeue());
+    }
+
+    // Since 0.3.0, a trial has these words in addition.
+    private string WithoutNewWords(string history) =>
+        commit is "7463dd3f" or "711010fe" ? Regex.Replace(history, " also= load=[0-9a-f]+", "") : history;
 
     [TestCase("patched", "state")]
     [TestCase("load", "state")]

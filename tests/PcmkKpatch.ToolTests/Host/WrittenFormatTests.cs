@@ -114,7 +114,7 @@ internal sealed class WrittenFormatTests
         ["cluster/quarantine-1"] = () =>
             [new Quarantine("n1", Boot, "kpatch_1", "abcdef", s_now).Text, Quarantine.Cleared],
         ["names-4"] = WriteNames,
-        ["cluster/kpatch-state-2"] = WriteStates,
+        ["cluster/kpatch-state-3"] = WriteStates,
         ["cluster/kpatch-since-1"] = () => [s_seen.Text],
         ["cluster/kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
         ["cluster/kpatch-reboot-2"] = () =>
