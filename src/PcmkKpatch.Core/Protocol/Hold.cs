@@ -30,6 +30,9 @@ public sealed record Hold
 
     public string Reason { get; private init; } = "";
 
+    /// <param name="node">Null for the hold of all nodes.</param>
+    public static string HowToClear(string? node) => $"pcmk-kpatch hold --clear {node?.AsWord() ?? "--all"}";
+
     /// <summary>Creates a hold.</summary>
     /// <param name="node">The node; null or empty for all nodes.</param>
     /// <param name="until">When the hold expires, to the second; null for never.</param>
@@ -73,4 +76,23 @@ public sealed record Hold
     public override string ToString() => Text;
 
     private static string? OrNull(string value) => value.Length > 0 ? value : null;
+}
+
+/// <summary>A hold and its place in the CIB.</summary>
+/// <param name="Node">The node that has it as an attribute. Null if it is a cluster property, for all nodes.</param>
+/// <param name="Id">The id of its nvpair.</param>
+/// <param name="Hold">The hold.</param>
+public sealed record StoredHold(string? Node, string Id, Hold Hold)
+{
+    /// <summary>
+    /// Parses the text of a hold. Its place in the CIB says which node it holds, not its text: the node may have been
+    /// renamed, or the text copied.
+    /// </summary>
+    public static StoredHold Of(string? node, string id, string text)
+    {
+        var hold = Hold.Parse(text);
+        if (!hold.IsUnreadable && hold.Node != node)
+            hold = Hold.Of(node, hold.Until, hold.Reason, hold.By);
+        return new StoredHold(node, id, hold);
+    }
 }

@@ -38,7 +38,8 @@ internal sealed class QuorumWatch(NodePorts ports, IWorkerProcess process)
         _askedAt ??= now;
         if (_lostAt is not null || now - _askedAt >= s_poll)
         {
-            _issue = Fact.Try(() => ClusterChecks.CheckIsolation(ports.Cluster.Read(asksDc: false), ports.Forecast))
+            _issue = Fact.Try(
+                () => ClusterChecks.CheckIsolation(ports.Cluster.Read(asksDc: false), ports.Forecast.Votes))
                 .OrNull();
             (_askedAt, _lostAt) = (now, _issue is null ? null : _lostAt ?? now);
         }

@@ -115,13 +115,13 @@ internal sealed class OutageTests
         cib.Add("configuration/constraints", "<rsc_location id='ban' rsc='pinned' node='n1' score='-INFINITY'/>");
         Simulate(cib);
 
-        var outages = OutageQuery.ReadAll(View("n1"), Parameters.Defaults);
+        var outages = StatusQuery.ReadOutages(View("n1"), Parameters.Defaults);
 
         var all = Availability.Of(outages.View).FindDown(["pinned"]).Select(outage => outage.Service);
         Assert.That(all, Is.EquivalentTo(down.Split(' ')));
         Assert.That(outages.Stuck, Is.EqualTo([new Outage("pinned")]));
         var allowing = Parameters.Defaults with { AllowStranded = "pinned" };
-        Assert.That(OutageQuery.ReadAll(outages.View, allowing).Stuck, Is.Empty);
+        Assert.That(StatusQuery.ReadOutages(outages.View, allowing).Stuck, Is.Empty);
     });
 
     [TestCase("pgsql", "db-data-status", "LATEST")]
@@ -136,7 +136,7 @@ internal sealed class OutageTests
             cib.Publish(node, ("fail-count-db#start_0", "INFINITY"));
         Simulate(cib, "--node-down", "n2");
 
-        var issue = OutageQuery.ReadAll(View("n1"), Parameters.Defaults).ToIssue()!;
+        var issue = StatusQuery.ReadOutages(View("n1"), Parameters.Defaults).ToIssue()!;
 
         Assert.That(issue.Why, Does.Contain("n2 has the newest data of db"));
         Assert.That(issue.Remedy, Does.Contain("pcs cluster start n2"));

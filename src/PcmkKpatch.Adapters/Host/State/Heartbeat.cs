@@ -3,17 +3,6 @@ using System.Text;
 
 namespace PcmkKpatch.Host;
 
-/// <summary>A worker that is stopped or hangs.</summary>
-/// <param name="Overdue">How late its heartbeat is.</param>
-/// <param name="Process">Its process id, or null if that is unknown.</param>
-/// <param name="State">The state of that process, a letter as in ps(1); null if that is unknown.</param>
-internal sealed record StuckWorker(TimeSpan Overdue, int? Process, char? State)
-{
-    public string What => $"the worker {(State is 'T' or 't' ? "is stopped" : "hangs")}";
-
-    public string Why => $"{What}: its heartbeat is {Overdue.TotalSeconds:0} s late";
-}
-
 /// <summary>
 /// The worker's heartbeat, which can be checked without contacting the worker. The worker says by when it will give the
 /// next one. That time is the modification time of its lock file, counted from the boot, so changing the clock cannot

@@ -110,25 +110,6 @@ internal sealed class CibHolds : IHoldStore
     }
 }
 
-/// <summary>A hold and its place in the CIB.</summary>
-/// <param name="Node">The node that has it as an attribute. Null if it is a cluster property, for all nodes.</param>
-/// <param name="Id">The id of its nvpair.</param>
-/// <param name="Hold">The hold.</param>
-internal sealed record StoredHold(string? Node, string Id, Hold Hold)
-{
-    /// <summary>
-    /// Parses the text of a hold. Its place in the CIB says which node it holds, not its text: the node may have been
-    /// renamed, or the text copied.
-    /// </summary>
-    public static StoredHold Of(string? node, string id, string text)
-    {
-        var hold = Hold.Parse(text);
-        if (!hold.IsUnreadable && hold.Node != node)
-            hold = Hold.Of(node, hold.Until, hold.Reason, hold.By);
-        return new StoredHold(node, id, hold);
-    }
-}
-
 /// <summary>The quarantines in the CIB, one value for each crash.</summary>
 internal sealed class CibQuarantines(IHost host) : IQuarantineRecords
 {

@@ -33,12 +33,12 @@ public static class ClusterChecks
     }
 
     /// <summary>How to get quorum on this node. Null if it has it.</summary>
-    public static Issue? CheckIsolation(ClusterView view, IImpactForecast forecast)
+    public static Issue? CheckIsolation(ClusterView view, Func<VotesView?> readVotes)
     {
         if (view.QuorumByMembership)
             return null;
         // "unblock" only works with wait_for_all, which two_node implies.
-        string[] command = Fact.Try(forecast.Votes).OrNull() is { WaitForAll: false } votes
+        string[] command = Fact.Try(readVotes).OrNull() is { WaitForAll: false } votes
             ? ["expected-votes", $"{votes.Total}"]
             : ["unblock"];
         var others = view.Nodes.Where(node => node.IsMember && node.Name != view.LocalNode).ToList();

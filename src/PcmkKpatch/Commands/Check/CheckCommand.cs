@@ -125,7 +125,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
     {
         var found = Fact.Try(() =>
             BanChecks.Check(Bans.Read(), ports.Tokens.Read(), view, () => view.IsDcIdle)
-            ?? OutageQuery.ReadAll(view, policy).ToIssue());
+            ?? StatusQuery.ReadOutages(view, policy).ToIssue());
         if (!found.IsKnown(out var issue, out var why))
             return [Catalogue.ClusterOutage.With($"it is unknown whether all services run: {why}", "see: pcs status")];
         return issue is null ? [] : [issue];

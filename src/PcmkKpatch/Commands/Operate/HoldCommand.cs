@@ -72,7 +72,7 @@ internal sealed class HoldCommand(IHost host)
         var effect = node is null
             ? "No node starts while the hold is in force. A node that has started finishes first."
             : "No run begins there. A run that has begun continues.";
-        Terminal.Print($"{effect} To remove the hold: {HowToClear(node)}");
+        Terminal.Print($"{effect} To remove the hold: {Hold.HowToClear(node)}");
         return Exit.NothingToDo;
     }
 
@@ -102,8 +102,6 @@ internal sealed class HoldCommand(IHost host)
     }
 
     /// <summary>The command that removes the hold of this node, or that of all nodes.</summary>
-    public static string HowToClear(string? node) => $"pcmk-kpatch hold --clear {node?.AsWord() ?? "--all"}";
-
     // The hold in force may be a change freeze. If yours replaced it, you would end the freeze when you clear yours.
     // But you can repeat your own hold, also with another end: a playbook does that on all nodes at once. If there is a
     // reason, it tells which hold is meant, because your colleague may run the playbook the next time.
@@ -111,13 +109,13 @@ internal sealed class HoldCommand(IHost host)
     {
         var before = CibHolds.ReadStored().Where(stored => stored.Node == hold.Node).ToList();
         if (before.Count > 1)
-            return $"there is more than one hold. Remove them first: {HowToClear(hold.Node)}";
+            return $"there is more than one hold. Remove them first: {Hold.HowToClear(hold.Node)}";
         bool IsSame(Hold old) => old.Reason == hold.Reason && (hold.Reason.Length > 0 || old.By == hold.By);
         var other = before.Find(stored => stored.Hold.InForce(DateTimeOffset.UtcNow) && !IsSame(stored.Hold));
         return other is null
             ? null
             : $"already held: {HoldStatus.Of(other)}. Continue without a hold of your own, and do not clear this one "
-                + $"at the end. To replace it, clear it first: {HowToClear(hold.Node)}";
+                + $"at the end. To replace it, clear it first: {Hold.HowToClear(hold.Node)}";
     }
 
     // Prints the holds that are in force.

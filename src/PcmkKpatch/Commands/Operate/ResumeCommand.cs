@@ -56,7 +56,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
             foreach (var hold in ours.Holds.Where(stored => stored.Hold.InForce(DateTimeOffset.UtcNow)))
             {
                 Terminal.Print($"still held: {HoldStatus.Of(hold)}");
-                Terminal.Print($"To remove the hold: {HoldCommand.HowToClear(hold.Node)}");
+                Terminal.Print($"To remove the hold: {Hold.HowToClear(hold.Node)}");
             }
 
             if (ours.Quarantines.Count > 0)

@@ -45,9 +45,9 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
         var cluster = ClusterQuery.Begin(() => host.Node);
         var wanted = Fact.Try(host.ReadPolicy);
         var running = Fact.Try(kernel.Read);
-        var here = LocalState.Read();
-        var query = Fact.Try(() => StatusQuery.Of(cluster(), here, wanted.OrNull())).OrNull();
-        var advice = query?.Explain();
+        var here = StatusQuery.ReadLocal();
+        var query = Fact.Try(() => StatusQuery.Complete(cluster(), here, wanted.OrNull())).OrNull();
+        var advice = query is null ? null : Adviser.Advise(query);
         return new MetricsView
         {
             Version = ThisProgram.Version,
@@ -64,7 +64,7 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
             Quarantined = Fact.Try(() => ProbationStore.List().Count),
             ActionRequired = advice is null ? here.Stuck?.What ?? here.ActionRequired : FindRequiredAction(advice),
             IsActionUnknown = advice?.IsUnknown == true,
-            ClusterName = query?.Cluster.Name ?? ClusterQuery.ReadStoredName(),
+            ClusterName = query?.Name ?? ClusterQuery.ReadStoredName(),
             Cluster = query is null
                 ? Fact.Unknown<ClusterMetricsView>("it does not answer")
                 : Fact.Known(ClusterPartOf(query)),
@@ -73,12 +73,12 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
 
     private static string? FindRequiredAction(Advice advice) => advice.WhatToDo is null ? null : advice.Summary;
 
-    private static ClusterMetricsView ClusterPartOf(StatusQuery query)
+    private static ClusterMetricsView ClusterPartOf(Situation query)
     {
-        var cluster = query.Cluster;
-        var holds = cluster.Holds.Select(stored => stored.Hold).ToList();
-        return new(cluster.View, cluster.Token, query.TokenIsOld, query.InOurStandby, holds)
-        { Update = cluster.Update, LastUpdate = cluster.LastUpdate };
+        var isInStandby = query.InOurStandby.Contains(query.View.LocalNode);
+        var holds = query.Holds.Select(stored => stored.Hold).ToList();
+        return new(query.View, query.Token, query.TokenIsOld, isInStandby, holds)
+        { Update = query.Update, LastUpdate = query.LastUpdate };
     }
 
     private Fact<PatchState?> PatchStateOf(Fact<KernelView> running, Fact<Policy?> wanted)

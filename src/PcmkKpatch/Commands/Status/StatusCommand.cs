@@ -62,42 +62,41 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
         Posix.WriteToOutput(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n"))));
     }
 
-    public static StatusReport Report(StatusQuery query, KernelView kernel)
+    public static StatusReport Report(Situation query, KernelView kernel)
     {
-        var (cluster, here) = (query.Cluster, query.Here);
-        var view = cluster.View;
-        var advice = query.Explain();
-        var stored = query.FindStoredProblems().Where(problem => problem != advice)
+        var (view, here) = (query.View, query.Here);
+        var advice = Adviser.Advise(query);
+        var stored = Adviser.FindStoredProblems(query).Where(problem => problem != advice)
             .Select(problem => NodeState.JoinRemedy(problem.Summary, problem.WhatToDo!));
         return new StatusReport
         {
-            Cluster = cluster.Name,
+            Cluster = query.Name,
             LocalNode = view.LocalNode,
             Dc = view.Dc,
             Quorum = view.QuorumByCib && view.QuorumByMembership,
             Services = ServicesStatus.Of(query),
-            Token = TokenStatus.Of(cluster.Token),
-            Holds = [.. cluster.Holds.Select(HoldStatus.Of)],
+            Token = TokenStatus.Of(query.Token),
+            Holds = [.. query.Holds.Select(HoldStatus.Of)],
             Drifts = [.. DriftChecks.Find(view).Select(drift => drift with { Severity = Severity.Warning })],
             Reboots = RebootStatus.Of(view.Nodes),
             LocalRun = here.Journal.Run is { } run ? RunStatus.Of(run, here.WorkerAlive) : null,
             WorkerStuck = here.Stuck?.Why,
             JournalDamaged = here.Journal.Damaged,
-            Quarantined = [.. cluster.Quarantines.Select(one => one.Patch).Distinct()],
+            Quarantined = [.. query.Quarantines.Select(one => one.Patch).Distinct()],
             Warnings = [.. stored, .. Warnings(query.Wanted, kernel.Release)],
             Summary = advice.Summary,
             WhatToDo = advice.WhatToDo,
             IsUnknown = advice.IsUnknown,
             Hint = advice.Hint,
             Nodes = [.. view.Nodes.Select(node => Node(node, view.LocalNode, kernel))],
-            Rehearsal = cluster.Rehearsal is { } request
+            Rehearsal = query.Rehearsal is { } request
                 ? RehearsalStatus.Of(request, view, query.Now)
                 : null,
-            Update = cluster.Update is { } update ? UpdateStatus.Of(update, query.Policy) : null,
-            LastUpdate = cluster.LastUpdate?.UtcDateTime,
+            Update = query.Update is { } update ? UpdateStatus.Of(update, query.Policy) : null,
+            LastUpdate = query.LastUpdate?.UtcDateTime,
             SecurityUpdates = SecurityUpdates.OfAll(view.Nodes),
-            Approved = cluster.Update is null ? LackingPackages.DescribeApproved(query.Policy) : null,
-            LastRollout = LastRolloutStatus.Of(cluster.Histories),
+            Approved = query.Update is null ? LackingPackages.DescribeApproved(query.Policy) : null,
+            LastRollout = LastRolloutStatus.Of(query.Histories),
         };
     }
 

@@ -4,19 +4,19 @@ namespace PcmkKpatch.Commands;
 /// What "status" says, with and without --watch, and in which order. Each thing is said once. The phases and the
 /// reasons to wait are shown as the nodes publish them, so a new one needs nothing here.
 /// </summary>
-internal sealed class StatusPage(StatusQuery query, StatusReport report)
+internal sealed class StatusPage(Situation query, StatusReport report)
 {
     private readonly List<LiveNode> _nodes =
     [
-        .. query.Cluster.View.Nodes.Zip(report.Nodes, (node, status) =>
-            LiveNode.Of(node, report.LocalNode, query.Cluster.Token) with
+        .. query.View.Nodes.Zip(report.Nodes, (node, status) =>
+            LiveNode.Of(node, report.LocalNode, query.Token) with
             {
                 Kernel = status.Kernel ?? LiveNode.Unknown,
                 Patch = status.Patch ?? LiveNode.Unknown,
             }),
     ];
 
-    private Token? Token => query.Cluster.Token;
+    private Token? Token => query.Token;
 
     private bool IsRunning => Token is { State: TokenState.Held };
 
@@ -31,12 +31,11 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
         var hasRebootStep = DescribeReboots(report.Reboots.Where(reboot => reboot.NextStep is not null)).Any();
         var otherwise = hasRebootStep ? "nothing urgent, but see Reboot below" : "nothing";
         yield return new("To do", report.WhatToDo ?? report.Hint ?? otherwise) { HasCommands = true };
-        var (cluster, policy) = (query.Cluster, query.Policy);
         // If you must act, nobody knows when it ends.
         if (report.WhatToDo is not null || report.IsUnknown)
             yield break;
         var estimate = CompletionEstimate.Of(
-            cluster.View, Token, cluster.Histories, policy, query.Now, cluster.TrialEnd, cluster.Update);
+            query.View, Token, query.Histories, query.Policy, query.Now, query.TrialEnd, query.Update);
         if (estimate is { Nodes: > 0 })
         {
             var share = (double)estimate.Done / estimate.Nodes;
@@ -58,7 +57,7 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
             return Tone.Bad;
         if (IsRunning)
             return Tone.Busy;
-        var members = query.Cluster.View.Nodes.Where(node => node.IsMember);
+        var members = query.View.Nodes.Where(node => node.IsMember);
         return members.All(node => node.Online && NodeState.Parse(node.State).IsDue == false) ? Tone.Good : Tone.Plain;
     }
 
@@ -124,7 +123,7 @@ internal sealed class StatusPage(StatusQuery query, StatusReport report)
         RebootStatus.Describe(reboots.Where(HasAnswered));
 
     // A node answers within minutes after its agent has started, and after it has got a patch.
-    private bool HasAnswered(RebootStatus reboot) => query.Cluster.View.Node(reboot.Node) is { } node
+    private bool HasAnswered(RebootStatus reboot) => query.View.Node(reboot.Node) is { } node
         && node.Published(AttributeNames.Reboot) is not null && !RebootNeed.Of(node).IsOutdated;
 
     private static string Duration(TimeSpan time) =>

@@ -82,7 +82,7 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
     private readonly PollBudget _completeReads = new(Share, every);
     private readonly PollBudget _stateReads = new(Share / 2, TimeSpan.Zero);
     private TimeSpan _spentOnStates;
-    private StatusQuery? _query;
+    private Situation? _query;
     private KernelView? _kernel;
     private LiveStatusView? _last;
     private TimeSpan _lastCompleteRead;
@@ -132,16 +132,16 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
 
     private void ReadChanges()
     {
-        var cluster = _query!.Cluster;
+        var cluster = _query!;
         // What this node says and what the cluster says must be from the same moment. Otherwise a run that has just
         // ended looks like one that was lost.
-        var here = LocalState.Read();
+        var here = StatusQuery.ReadLocal();
         if (CibOnDisk.Read() is { Token: { } token } onDisk)
             cluster = cluster with { Token = token, InOurStandby = onDisk.InOurStandby };
         if (_clock.Elapsed - _lastCompleteRead > IntervalsUntilStates * every
             && _stateReads.TimeToWait(_clock.Elapsed) == TimeSpan.Zero)
             cluster = cluster with { View = ReadStates(cluster.View) };
-        _query = _query with { Cluster = cluster, Here = here };
+        _query = cluster with { Here = here };
     }
 
     private ClusterView ReadStates(ClusterView view)
@@ -154,7 +154,7 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
         return view;
     }
 
-    private LiveStatusView View(StatusQuery query)
+    private LiveStatusView View(Situation query)
     {
         var current = query with { Now = DateTimeOffset.UtcNow };
         var report = StatusCommand.Report(current, _kernel!);

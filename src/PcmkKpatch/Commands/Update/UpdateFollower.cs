@@ -57,17 +57,17 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
                 continue;
             }
 
-            var isCurrent = query.Cluster.View is { QuorumByMembership: true, Local.HasJoined: true };
-            if (query.Cluster.Update is { } request && request.Id == seen.Id && isCurrent)
+            var isCurrent = query.View is { QuorumByMembership: true, Local.HasJoined: true };
+            if (query.Update is { } request && request.Id == seen.Id && isCurrent)
                 seen = request;
-            var isGone = isCurrent && query.Cluster.Update?.Id != seen.Id;
+            var isGone = isCurrent && query.Update?.Id != seen.Id;
             if (Check(seen, query, isCurrent, isGone) is { } report)
                 return report with { Update = isGone || seen.IsRefused ? null : UpdateStatus.Of(seen, query.Policy) };
         }
     }
 
     // Null if it is too early to say.
-    private UpdateReport? Check(UpdateRequest request, StatusQuery query, bool isCurrent, bool isGone)
+    private UpdateReport? Check(UpdateRequest request, Situation query, bool isCurrent, bool isGone)
     {
         if (request.IsRefused)
             return Withdraw(request);
@@ -78,7 +78,7 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
             return new(UpdateEnd.NothingToDo, "No node has anything to change, so none is drained");
         if (!wish.Waits && !isGone)
             return request.IsAgreed ? DescribeAgreed(request, query.Policy) : null;
-        var (advice, token) = (query.Explain(), query.Cluster.Token);
+        var (advice, token) = (Adviser.Advise(query), query.Token);
         var hasFailed = isCurrent && token is { State: TokenState.Halted or TokenState.Parked }
             && (isGone || !request.Answers(token));
         if (isGone && !hasFailed && token is not { State: TokenState.Held })
@@ -109,9 +109,9 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
     }
 
     // "status" also asks you to fix things that hold up no update.
-    private static bool IsInTheWay(UpdateRequest request, StatusQuery query) =>
-        query.Cluster.Token is not { State: TokenState.Free } || query.IsOutside
-        || request.Open.Select(query.Cluster.View.Node).Any(node => node is not { Online: true }
+    private static bool IsInTheWay(UpdateRequest request, Situation query) =>
+        query.Token is not { State: TokenState.Free } || query.IsOutside
+        || request.Open.Select(query.View.Node).Any(node => node is not { Online: true }
             || NodeState.Parse(node.State) is { ActionRequired: true } or { IsBlocked: true });
 
     private void SayWhoIsReady(UpdateRequest request)
@@ -128,12 +128,12 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
     }
 
     // True if that is not known yet. Without the node's record, only what this command has seen tells.
-    private bool HasWork(UpdateRequest request, string node, StatusQuery query)
+    private bool HasWork(UpdateRequest request, string node, Situation query)
     {
-        var other = node == query.Cluster.View.LocalNode ? null : node;
+        var other = node == query.View.LocalNode ? null : node;
         if (Fact.Try(() => new UpdateFolder(Paths.Updates).Read(request.Id, other)).OrNull() is { Problem: null } own)
             return !Work.Of(request, own.Running, own).IsNeedless;
-        var kernel = query.Cluster.View.Node(node)?[AttributeNames.Kernel] ?? "";
+        var kernel = query.View.Node(node)?[AttributeNames.Kernel] ?? "";
         return request.AsksForHook || Work.Of(request, kernel).Kernel != kernel
             || _counts.GetValueOrDefault(node, 1) > 0;
     }
@@ -149,9 +149,9 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
     }
 
     // The last node deletes the request, and so does a withdrawal. So each node must have a run that shows it.
-    private UpdateReport DescribeEnd(UpdateRequest request, StatusQuery query)
+    private UpdateReport DescribeEnd(UpdateRequest request, Situation query)
     {
-        var updated = query.Cluster.Histories
+        var updated = query.Histories
             .Where(history => history.Runs.Any(run => run.Update == request.Id && run.Updated is not null))
             .Select(history => history.Node).ToList();
         var left = request.Open.Except(updated).Where(node => HasWork(request, node, query)).ToList();

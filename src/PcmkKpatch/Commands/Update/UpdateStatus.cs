@@ -69,15 +69,4 @@ internal sealed record UpdateStatus(
 
     private static string DescribeStart(UpdateRequest request, DateTimeOffset start, Policy policy) =>
         $"{(request.Done.Count > 0 ? "continues" : "begins")} at {policy.Timetable().Describe(start)}";
-
-    /// <summary>What "status" says on a node whose cluster is stopped for its update.</summary>
-    public static Advice ExplainOutside(LocalState here)
-    {
-        if (here.ActionRequired is { } text && NodeState.SplitRemedy(text) is var (why, whatToDo))
-            return new(why, whatToDo ?? "do what the line above says");
-        const string Summary = "the cluster is stopped on this node for its update";
-        return here.WorkerAlive
-            ? new(Summary, null) { Hint = "wait, and do not reset the node" }
-            : new($"{Summary}, but its run has no worker", "start it: systemctl start pcmk-kpatch-run");
-    }
 }

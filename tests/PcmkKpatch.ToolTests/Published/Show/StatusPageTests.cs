@@ -17,7 +17,7 @@ public sealed class StatusPageTests
     private static readonly DateTimeOffset s_now = new(2026, 11, 27, 5, 30, 0, TimeSpan.Zero);
     private static readonly DateTimeOffset s_since = s_now.AddSeconds(-50);
 
-    private static readonly Dictionary<string, Func<StatusQuery>> s_cases = new()
+    private static readonly Dictionary<string, Func<Situation>> s_cases = new()
     {
         ["healthy"] = () => Of(Token.Free, Nodes(3, _ => (New, "idle")), Ended("node2", Verdict.Patched)),
         ["rollout"] = () => Rollout(3, i => $"node{i}"),
@@ -60,14 +60,14 @@ public sealed class StatusPageTests
     private static LiveStatusView View(string name)
     {
         var query = s_cases[name]();
-        var here = query.Cluster.View.Local![AttributeNames.Patch];
+        var here = query.View.Local![AttributeNames.Patch];
         var report = StatusCommand.Report(query, Views.Kernel with { Release = Kernel });
         var nodes = report.Nodes
             .Select(node => node.ReadNow ? node with { Patch = here.Length > 0 ? here : Old } : node);
         return new StatusPage(query, report with { Nodes = [.. nodes] }).View();
     }
 
-    private static StatusQuery Rollout(int count, Func<int, string> name)
+    private static Situation Rollout(int count, Func<int, string> name)
     {
         var soak = new Countdown(TimeSpan.FromSeconds(60), s_now.AddSeconds(42))
             .AppendTo($"soak: watching the node for 60 s; {New} is in force");
@@ -76,7 +76,7 @@ public sealed class StatusPageTests
         return Of(Token.Held(name(2), "r", "b", s_since), [.. nodes], Ended(name(1), Verdict.Patched));
     }
 
-    private static StatusQuery Parked(string reason)
+    private static Situation Parked(string reason)
     {
         var token = Token.Parked("node2", "04caa798404e", "b", s_since, reason);
         var nodes = Nodes(3, i => i == 2 ? (New, $"parked: {reason}") : (Old, WaitingFor(token)));
@@ -84,14 +84,14 @@ public sealed class StatusPageTests
         return Of(token, nodes);
     }
 
-    private static StatusQuery Quarantined()
+    private static Situation Quarantined()
     {
         var reason = $"node2 crashed in phase soak soon after the load of {New}, so that patch is quarantined";
         var token = Token.Halted("node2", "04caa798404e", "b", s_since, reason);
         return WithQuarantine(Of(token, Nodes(3, _ => (Old, WaitingFor(token))), Ended("node2", Verdict.NodeDown)));
     }
 
-    private static StatusQuery DeadPeer()
+    private static Situation DeadPeer()
     {
         var nodes = Nodes(3, _ => (Old, "waiting cluster.member-offline: node node2 is offline"));
         nodes[1] = nodes[1] with { Online = false };
@@ -99,12 +99,12 @@ public sealed class StatusPageTests
     }
 
     // The agent does not start, so no node publishes anything.
-    private static StatusQuery WrongParameter()
+    private static Situation WrongParameter()
     {
         _ = Parameters.Parse(name => name == "drain" ? "stanby" : null, out var errors);
         var query = Of(Token.Free, [Views.Node("node1"), Views.Node("node2"), Views.Node("node3")]);
         var issue = Catalogue.AgentParameter.With(errors[0], "pcs resource update kpatch drain=");
-        return query with { Cluster = query.Cluster with { AgentIssue = issue } };
+        return query with { AgentIssue = issue };
     }
 
     private static string WaitingFor(Token token)
@@ -113,9 +113,9 @@ public sealed class StatusPageTests
         return NodeState.RequireAction(NodeState.JoinRemedy(issue.Why, issue.Remedy), issue.Id).ToAttribute();
     }
 
-    private static StatusQuery WithQuarantine(StatusQuery query) => query with
+    private static Situation WithQuarantine(Situation query) => query with
     {
-        Cluster = query.Cluster with { Quarantines = [new Quarantine("node2", "b", New, "abcd", s_since)] },
+        Quarantines = [new Quarantine("node2", "b", New, "abcd", s_since)],
     };
 
     private static NodeView[] Nodes(int count, Func<int, (string Patch, string State)> publishes) =>
@@ -141,10 +141,9 @@ public sealed class StatusPageTests
             },
         ]);
 
-    private static StatusQuery Of(Token token, NodeView[] nodes, params NodeHistory[] histories)
+    private static Situation Of(Token token, NodeView[] nodes, params NodeHistory[] histories)
     {
         var view = Views.Cluster with { LocalNode = nodes[0].Name, Dc = nodes[0].Name, Nodes = nodes };
-        var here = new LocalState(new JournalEntry(null), WorkerAlive: false, Stuck: null, ActionRequired: null);
-        return new(new ClusterQuery(view, token, Rehearsal: null, Holds: [], histories), here, null) { Now = s_now };
+        return new(view, token, s_now) { Histories = histories };
     }
 }

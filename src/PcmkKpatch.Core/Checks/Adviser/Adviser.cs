@@ -1,7 +1,7 @@
-namespace PcmkKpatch.Commands;
+namespace PcmkKpatch.Core.Checks;
 
 /// <summary>What is going on, in one sentence, and what you must do; null if you need not do anything.</summary>
-internal sealed record Advice(string Summary, string? WhatToDo)
+public sealed record Advice(string Summary, string? WhatToDo)
 {
     /// <summary>What you can do next, if you need not do anything.</summary>
     public string? Hint { get; init; }
@@ -16,33 +16,63 @@ internal sealed record Advice(string Summary, string? WhatToDo)
 /// <summary>
 /// Finds what to tell the user first. If several things are wrong, the first one in this order counts.
 /// </summary>
-internal sealed partial class StatusDiagnosis(StatusQuery query)
+public sealed partial class Adviser(Situation seen)
 {
     private const string StartWorker = "start the worker: systemctl start pcmk-kpatch-run";
 
-    private ClusterView View => query.Cluster.View;
+    private ClusterView View => seen.View;
 
-    private Token? Token => query.Cluster.Token;
+    private Token? Token => seen.Token;
 
-    private JournalEntry Journal => query.Here.Journal;
+    private JournalEntry Journal => seen.Here.Journal;
 
     private bool HasUnfinishedRun => Journal is { Damaged: not null } or { Run.Phase: not Phase.Acquire };
 
-    // If the worker only waits for the token or a quarantine, the cluster knows better what to do now.
-    private string? RequiredAction => query.Here.ActionRequired is { } text && !Blame.IsOnlyWaiting(text)
-        && !IsAboutKnownQuarantine(text) ? text : null;
+    private string? RequiredAction => seen.RequiredAction;
 
-    private Issue? Agent => query.Cluster.AgentIssue;
+    private Issue? Agent => seen.AgentIssue;
 
-    public Advice Explain() => AboutStaleReplica() ?? AboutNeededNode() ?? WithOutage(AboutRollout());
+    private RolloutAdvice Steps => new(View, Token, seen.Histories)
+    {
+        Quarantines = seen.Quarantines,
+        Installed = seen.InstalledPatch,
+        Update = seen.Update,
+    };
+
+    public static Advice Advise(Situation seen) => new Adviser(seen).Explain();
+
+    /// <summary>No run starts, because a record cannot be read, or because the upgrade is not complete.</summary>
+    public static IEnumerable<Advice> FindStoredProblems(Situation seen)
+    {
+        const string HowToFixPatchRecord = "if a newer pcmk-kpatch wrote the file, upgrade this node. Otherwise "
+            + "find out which patch has crashed this node, remove that patch, and delete the file";
+        if (seen.Here.UnreadablePatch is { } why)
+            yield return new($"no run starts on {seen.View.LocalNode}: {why}", HowToFixPatchRecord);
+        foreach (var issue in ScheduleChecks.CheckRecords(seen.Here.UnreadableRun).Concat(seen.StoredIssues))
+            yield return new(issue.ToString(), issue.Remedy);
+    }
+
+    private Advice Explain() => seen.IsOutside
+        ? AboutStoppedCluster()
+        : AboutStaleReplica() ?? AboutNeededNode() ?? WithOutage(AboutRollout());
+
+    private Advice AboutStoppedCluster()
+    {
+        if (seen.Here.ActionRequired is { } text && NodeState.SplitRemedy(text) is var (why, whatToDo))
+            return new(why, whatToDo ?? "do what the line above says");
+        const string Summary = "the cluster is stopped on this node for its update";
+        return seen.Here.WorkerAlive
+            ? new(Summary, null) { Hint = "wait, and do not reset the node" }
+            : new($"{Summary}, but its run has no worker", "start it: systemctl start pcmk-kpatch-run");
+    }
 
     private Advice AboutRollout() =>
         AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
-            ?? query.FindStoredProblems().FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
+            ?? FindStoredProblems(seen).FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
             ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutFailedService() ?? AboutBlockedNode()
             ?? AboutLackingPatch() ?? AboutPostponedRun() ?? AboutUnlistedPackages() ?? Idle();
 
-    private Advice? AboutRefusedUpdate() => query.Cluster.Update is { IsRefused: true } update
+    private Advice? AboutRefusedUpdate() => seen.Update is { IsRefused: true } update
         && Catalogue.UpdateRefused.With(update.RefusedBy, update.Reason) is var issue
         ? new(issue.Why, issue.Remedy)
         : null;
@@ -50,7 +80,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
     // No approved file ever brings their fixes.
     private Advice? AboutUnlistedPackages() => View.Nodes
         .Select(node => (node.Name, Packages: SecurityUpdates.Of(node)?.Unlisted))
-        .Where(node => node.Packages?.Count > 0 && query.Cluster.Update is null && query.Policy.Approved is not null)
+        .Where(node => node.Packages?.Count > 0 && seen.Update is null && seen.Policy.Approved is not null)
         .Select(node => Catalogue.ApprovedUnlisted.With(node.Name, node.Packages!))
         .Select(issue => new Advice(issue.Why, issue.Remedy)).FirstOrDefault();
 
@@ -60,7 +90,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
             return new(Agent.Why, null);
         if (Token is null)
         {
-            var hint = $"when you are ready, {query.Steps.HowToAllow()}";
+            var hint = $"when you are ready, {Steps.HowToAllow()}";
             return new($"no rollout is allowed{DescribeDue()}", null) { Hint = hint };
         }
 
@@ -79,9 +109,9 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
     {
         var due = View.Nodes.Where(node => NodeState.Parse(node.State).IsDue == true).Select(node => node.Name);
         // The state of a node does not say which of them.
-        var what = query.Policy.Reboot == KernelReboot.No ? "a patch" : "a patch or a reboot";
-        what = query.Policy.Approved is null ? what : "the approved file";
-        what = query.Cluster.Update is { IsRefused: false } ? "an update" : what;
+        var what = seen.Policy.Reboot == KernelReboot.No ? "a patch" : "a patch or a reboot";
+        what = seen.Policy.Approved is null ? what : "the approved file";
+        what = seen.Update is { IsRefused: false } ? "an update" : what;
         return string.Join(", ", due) is { Length: > 0 } names ? $", and {what} is due on {names}" : "";
     }
 
@@ -113,13 +143,11 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
 
     private Advice? AboutLackingPatch()
     {
-        var found = View.Nodes.Select(node =>
-            (Node: node, Issue: PatchDelay.FindPublished(node, query.Cluster.Lacks.GetValueOrDefault(node.Name, ""))));
-        foreach (var (node, issue) in found)
+        foreach (var (node, issue) in seen.Lacks.Select(found => (View.Node(found.Node!)!, found.Issue)))
         {
-            if (issue?.Id == Catalogue.PatchOverdue.Id)
+            if (issue.Id == Catalogue.PatchOverdue.Id)
                 return new($"{node.Name}: {issue.Why}", HowToEndWait(node) ?? $"{issue.Remedy}: {issue.Command}");
-            if (issue is not null && query.Policy.Patch == Parameters.Defaults.Patch)
+            if (seen.Policy.Patch == Parameters.Defaults.Patch)
                 return new($"{node.Name}: {issue.Why}", $"{issue.Remedy}: {issue.Command}");
         }
 
@@ -133,18 +161,18 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
             return $"{Agent.Why}: {command}";
         if (ClusterChecks.Check(View).FirstOrDefault() is { } issue)
             return issue.Remedy;
-        if (query.Cluster.Holds.FirstOrDefault(stored => stored.Hold.AppliesTo(node.Name)) is { } hold)
-            return $"remove the hold: {HoldCommand.HowToClear(hold.Node)}";
+        if (seen.Holds.FirstOrDefault(stored => stored.Hold.AppliesTo(node.Name)) is { } hold)
+            return $"remove the hold: {Hold.HowToClear(hold.Node)}";
         if (node.Standby)
             return $"end its standby: pcs node unstandby {node.Name.AsWord()}";
-        return Token is null ? query.Steps.HowToAllow() : null;
+        return Token is null ? Steps.HowToAllow() : null;
     }
 
     // You may only look after the window has closed. This requires no action, because the cause may be gone by now. The
     // next run checks it again.
     private Advice? AboutPostponedRun()
     {
-        foreach (var history in query.Cluster.Histories)
+        foreach (var history in seen.Histories)
         {
             var isWaiting = NodeState.Parse(View.Node(history.Node)?.State ?? "").IsKeptWaiting;
             if (isWaiting && history.Runs is [{ IsPostponed: true, IsDeferred: false } last, ..])
@@ -156,7 +184,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
 
     private Advice? AboutWorker()
     {
-        if (query.Here.Stuck is not { } stuck)
+        if (seen.Here.Stuck is not { } stuck)
             return null;
         const string SeeWhy = "see what it waits for: systemctl status pcmk-kpatch-run";
         // Without the delay: this is also the label of a metric, and must not change each time.
@@ -187,9 +215,8 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
     // The other nodes may be fine. This one only sees that it has lost them.
     private Advice? AboutIsolation()
     {
-        using var forecast = new PacemakerForecast();
-        var issue = ClusterChecks.CheckIsolation(View, forecast);
-        var hasRebooted = Journal.Run is { Phase: Phase.Rejoin } && query.Here.WorkerAlive;
+        var issue = ClusterChecks.CheckIsolation(View, () => seen.Votes);
+        var hasRebooted = Journal.Run is { Phase: Phase.Rejoin } && seen.Here.WorkerAlive;
         // Its worker tells you if that takes too long.
         if (hasRebooted && RequiredAction is null && (issue is not null || View.Local is not { HasJoined: true }))
         {
@@ -205,8 +232,8 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
 
     private Advice? AboutForgottenStandby()
     {
-        var hasRunHere = query.Here.WorkerAlive || HasUnfinishedRun;
-        var left = query.Cluster.LeftInStandby.Where(name => name != View.LocalNode || !hasRunHere);
+        var hasRunHere = seen.Here.WorkerAlive || HasUnfinishedRun;
+        var left = seen.LeftInStandby.Where(name => name != View.LocalNode || !hasRunHere);
         return left.Select(View.Node).OfType<NodeView>().Select(AboutStandbyWithoutToken).FirstOrDefault();
     }
 
@@ -230,7 +257,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
         // If the worker keeps crashing, it does not help to start it.
         if (AboutRequiredAction() is { } advice)
             return advice;
-        if (!HasUnfinishedRun || query.Here.WorkerAlive)
+        if (!HasUnfinishedRun || seen.Here.WorkerAlive)
             return null;
         var node = View.LocalNode;
         return Journal.Damaged is { } damaged
@@ -258,7 +285,7 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
     private Advice? AboutOtherNode(NodeView node)
     {
         var (name, state) = (node.Name, NodeState.Parse(node.State));
-        var isInCib = state.Cause == Catalogue.PatchQuarantined.Id && query.Cluster.Quarantines.Count > 0;
+        var isInCib = state.Cause == Catalogue.PatchQuarantined.Id && seen.Quarantines.Count > 0;
         if (!state.ActionRequired || Blame.IsOnlyWaiting(state) || isInCib)
             return null;
         var why = WhyOf(state);
@@ -273,11 +300,8 @@ internal sealed partial class StatusDiagnosis(StatusQuery query)
 
     private static string AskOn(string node) => $"to see the details, run on {node}: pcmk-kpatch status";
 
-    private Advice? AboutQuarantine() => query.Cluster.Quarantines
+    private Advice? AboutQuarantine() => seen.Quarantines
         .Select(one => one.ToIssue())
-        .Select(issue => new Advice($"{issue.Why}, so that patch is quarantined", query.Steps.HowToEndQuarantine()))
+        .Select(issue => new Advice($"{issue.Why}, so that patch is quarantined", Steps.HowToEndQuarantine()))
         .FirstOrDefault();
-
-    private bool IsAboutKnownQuarantine(string requiredAction) => query.Cluster.Quarantines.Count > 0
-        && requiredAction.Contains($"({Catalogue.PatchQuarantined.Id})", StringComparison.Ordinal);
 }

@@ -1,27 +1,22 @@
-namespace PcmkKpatch.Commands;
+namespace PcmkKpatch.Core.Checks;
 
 /// <summary>Services that are down. They come first, whatever the token says (law 8).</summary>
-internal sealed partial class StatusDiagnosis
+public sealed partial class Adviser
 {
     // Every other advice might end the standby without a word about the writes that are lost then.
     private Advice? AboutStaleReplica()
     {
-        var outages = query.Down?.OrNull();
-        // With allow_stranded, the database is no outage. But the run waits for you all the same.
-        var isRunBlocked = RequiredAction is not null || Token?.State == TokenState.Parked
-            || View.Nodes.Any(node => NodeState.Parse(node.State).IsRunBlocked);
-        bool IsMoving(string database) => !isRunBlocked && outages?.IsStuck(database) == false;
-        if (OutageQuery.FindStale(query, IsMoving) is not { } issue)
+        if (seen.StaleCopy is not { } issue)
             return null;
         var lost = View.Nodes.FirstOrDefault(node => node is { IsMember: true, Online: false });
         var how = lost is null ? "see why it is down, and fix that: crm_mon -1rf" : Outages.HowToStart(lost.Name);
-        return new(issue + outages?.DescribeNewestData(), $"{how}. That should {issue.Remedy}");
+        return new(issue + seen.Down?.OrNull()?.DescribeNewestData(), $"{how}. That should {issue.Remedy}");
     }
 
     // A parked node has a text of its own, which also says why it is parked.
     private Advice? AboutNeededNode()
     {
-        if (query.Outage.OrNull() is not var (node, services) || Token?.State == TokenState.Parked)
+        if (seen.Outage.OrNull() is not var (node, services) || Token?.State == TokenState.Parked)
             return null;
         var whatToDo = Token?.IsHeldOn(node) == true
             ? $"{node} returns by itself, unless its kernel is being changed. "
@@ -33,9 +28,9 @@ internal sealed partial class StatusDiagnosis
     // What is said about the rollout stays, because a service may be down for days.
     private Advice WithOutage(Advice advice)
     {
-        if (query.Cluster.LeftBans is { } bans)
+        if (seen.LeftBans is { } bans)
             return PutFirst(bans with { Remedy = $"{bans.Remedy}: {bans.Command}" }, advice);
-        if (query.Outage.OrNull() is not null || query.Down is not { } down)
+        if (seen.Outage.OrNull() is not null || seen.Down is not { } down)
             return advice;
         // Such a node only knows what it has seen last.
         var isOutside = View is not { QuorumByMembership: true, Local: { Online: true, Pending: false } };
@@ -61,7 +56,7 @@ internal sealed partial class StatusDiagnosis
 
     // A change may kill a service long after its trial. While the cluster recovers it, it counts as moving.
     private Advice? AboutFailedService() =>
-        query.Down?.OrNull() is not { Stuck.Count: > 0 } && ServicesStatus.Of(query).Failed is [var service, ..]
+        seen.Down?.OrNull() is not { Stuck.Count: > 0 } && ServicesStatus.Of(seen).Failed is [var service, ..]
             ? new($"no node is being patched, but {service} has failed", "see why: crm_mon -1rf")
             : null;
 }

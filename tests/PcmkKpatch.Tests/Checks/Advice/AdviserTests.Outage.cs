@@ -1,16 +1,17 @@
-namespace PcmkKpatch.ToolTests.Published;
+using NUnit.Framework;
+
+namespace PcmkKpatch.Tests.Checks;
 
 // A node or a service is away.
-public sealed partial class StatusDiagnosisTests
+public sealed partial class AdviserTests
 {
     [TestCase(9, true)]
     [TestCase(11, false)]
     public void a_node_that_is_away_is_unknown_until_it_is_overdue(int minutes, bool isUnknown)
     {
         var token = Token.Held("n2", "run-1", "boot", s_now.AddMinutes(-minutes), TokenUse.Update);
-        var here = new LocalState(new JournalEntry(null), WorkerAlive: false, Stuck: null, ActionRequired: null);
 
-        var advice = new StatusQuery(With(token, Node("n2") with { Online = false }), here, Wanted: null).Explain();
+        var advice = Adviser.Advise(With(token, Node("n2") with { Online = false }));
 
         Assert.That((advice.IsUnknown, advice.WhatToDo is null), Is.EqualTo((isUnknown, isUnknown)));
     }
@@ -19,7 +20,7 @@ public sealed partial class StatusDiagnosisTests
     [TestCase("deferred: n2 stays unchanged")]
     public void a_node_that_waits_for_a_trial_was_not_refused(string state)
     {
-        var deferred = Support.Runs.Full with { Verdict = Verdict.Deferred };
+        var deferred = Views.Run with { Verdict = Verdict.Deferred };
         var history = NodeHistory.Parse(NodeHistory.Text("n2", [deferred]));
         var cluster = With(Token.Free, Published("kpatch-state", state)) with { Histories = [history!] };
 
@@ -29,7 +30,7 @@ public sealed partial class StatusDiagnosisTests
     [Test]
     public void a_service_that_is_down_after_a_failure_needs_you()
     {
-        var failed = Tests.Views.Resource("db", null) with { FailCount = 1 };
+        var failed = Views.Resource("db", null) with { FailCount = 1 };
 
         Says(With(Token.Free) with { View = s_view with { Resources = [failed] } }, "db has failed$", "crm_mon -1rf$");
     }

@@ -1,7 +1,7 @@
-namespace PcmkKpatch.Commands;
+namespace PcmkKpatch.Core.Checks;
 
 /// <summary>What the token says: about the run that holds it, or about the one that has halted the rollout.</summary>
-internal sealed partial class StatusDiagnosis
+public sealed partial class Adviser
 {
     private Advice? AboutToken()
     {
@@ -22,7 +22,7 @@ internal sealed partial class StatusDiagnosis
         var holder = View.Node(Token.Node);
         if (holder is not { Online: true, Pending: false })
             return AboutReboot(Token, holder) ?? AboutAbsentHolder(Token, Token.Node, holder);
-        if (Token.Node == View.LocalNode && !query.Here.WorkerAlive)
+        if (Token.Node == View.LocalNode && !seen.Here.WorkerAlive)
             return AboutRequiredAction() ?? AboutMissingWorker(Token.Node);
         return Token.State == TokenState.Parked ? AboutParkedNode(Token, holder) : AboutRun(Token, holder);
     }
@@ -30,12 +30,12 @@ internal sealed partial class StatusDiagnosis
     // A node that is on hold does not say that it also waits for your permission.
     private Advice? AboutMissingToken() =>
         View.Nodes.Any(node => NodeState.Parse(node.State).IsWaitingForPermission)
-            ? new($"no rollout is allowed{DescribeDue()}", query.Steps.HowToAllow())
+            ? new($"no rollout is allowed{DescribeDue()}", Steps.HowToAllow())
             : null;
 
     private Advice AboutHalt(Token token)
     {
-        var whatToDo = query.Steps.HowToContinue();
+        var whatToDo = Steps.HowToContinue();
         var isHolderDown = View.Node(token.Node) is { Online: false };
         var failed = View.Node(Blame.FindFailedNode(token)!);
         var first = failed is { Online: false } ? $"{Outages.HowToStart(failed.Name)}. Then " : "";
@@ -59,11 +59,11 @@ internal sealed partial class StatusDiagnosis
     private Advice AboutParkedNode(Token token, NodeView holder)
     {
         var node = token.Node;
-        var outage = query.Outage.OrNull();
-        var state = NodeState.Parse((node == View.LocalNode ? query.Here.ActionRequired : null) ?? holder.State);
+        var outage = seen.Outage.OrNull();
+        var state = NodeState.Parse((node == View.LocalNode ? seen.Here.ActionRequired : null) ?? holder.State);
         if (outage is null && !state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
         {
-            var whatToDo = ParkedAdvice.Find(token, View, query.Cluster.Update?.Kind);
+            var whatToDo = ParkedAdvice.Find(token, View, seen.Update?.Kind);
             return AboutUndo(token, state) ?? new($"{node} is parked: {token.Reason}", whatToDo);
         }
 
@@ -76,8 +76,8 @@ internal sealed partial class StatusDiagnosis
     // You have already answered the failure. Null if you have not.
     private Advice? AboutUndo(Token token, NodeState? parked = null)
     {
-        if (query.Cluster.Update is not { IsUndo: true } undo || !undo.Answers(token))
-            return query.Cluster.Update is { IsUndo: true } ? AboutRefusedUpdate() : null;
+        if (seen.Update is not { IsUndo: true } undo || !undo.Answers(token))
+            return seen.Update is { IsUndo: true } ? AboutRefusedUpdate() : null;
         if (parked?.Text.StartsWith(NodeState.NoUndo, StringComparison.Ordinal) != true)
             return new($"{undo.Failure?.Node ?? token.Node} has failed, and the nodes get ready for the undo", null);
         return (token.Node == View.LocalNode ? AboutRequiredAction() : null)
@@ -92,11 +92,11 @@ internal sealed partial class StatusDiagnosis
         var state = NodeState.Parse(holder.State);
         if (state.IsRunBlocked)
             return new($"{token.Node}: {WhyOf(state)}", AskOn(token.Node));
-        if (query.Outage.Unknown is { } unknown)
+        if (seen.Outage.Unknown is { } unknown)
             return new($"a service is down, and it may need {token.Node}: {unknown}", "see what is down: pcs status");
         var doing = state.IsHandover ? "hands its services over, and returns unchanged" : "is being patched";
         doing = token.IsRehearsal ? "is in a rehearsal" : doing;
-        if (query.TokenIsOld)
+        if (seen.TokenIsOld)
         {
             return new(
                 $"{token.Node} {doing} (since {token.Since}), which is longer than a run takes",
@@ -120,7 +120,7 @@ internal sealed partial class StatusDiagnosis
     {
         if (!token.IsReboot || holder is null or { Unclean: true })
             return null;
-        if (query.TokenIsOld && TokenChecks.DescribeOverdue(token) is var overdue)
+        if (seen.TokenIsOld && TokenChecks.DescribeOverdue(token) is var overdue)
             return new(overdue.Why, overdue.Remedy);
         var doing = token.Use == TokenUse.Update ? "installing updates and rebooting" : "rebooting as part of its run";
         return new($"{token.Node} is {doing} (since {token.Since}), as far as is known", null)

@@ -1,19 +1,19 @@
-namespace PcmkKpatch.Commands;
+namespace PcmkKpatch.Core.Checks;
 
 /// <summary>Whether all services run. What you have disabled does not count.</summary>
 /// <param name="AllRun">Null if this node cannot know that.</param>
 /// <param name="Down">Those that run nowhere, or have no primary.</param>
 /// <param name="Failed">Those of them that have failed.</param>
 /// <param name="Summary">The same as half a sentence.</param>
-internal sealed record ServicesStatus(
+public sealed record ServicesStatus(
     bool? AllRun, IReadOnlyList<string> Down, IReadOnlyList<string> Failed, string Summary)
 {
-    public static ServicesStatus Of(StatusQuery query)
+    public static ServicesStatus Of(Situation seen)
     {
-        var view = query.Cluster.View;
-        if (query.IsOutside || view.Local is not { Online: true, Pending: false })
+        var view = seen.View;
+        if (seen.IsOutside || view.Local is not { Online: true, Pending: false })
             return new(AllRun: null, [], [], $"unknown, because {view.LocalNode} is not in the cluster");
-        var outlook = query.Down?.OrNull()?.Outlook;
+        var outlook = seen.Down?.OrNull()?.Outlook;
         var down = Availability.Of(view).FindDown(mayStop: []).Where(one => outlook?.IsOnPurpose(one) != true).ToList();
         if (!view.QuorumByMembership)
         {

@@ -1,18 +1,17 @@
-using PcmkKpatch.Tests;
-using PcmkKpatch.ToolTests.Support;
+using NUnit.Framework;
 
-namespace PcmkKpatch.ToolTests.Published;
+namespace PcmkKpatch.Tests.Checks;
 
 /// <summary>
 /// The one sentence of "status", and what it says to type. The command itself is in the node lab: it needs a cluster.
 /// </summary>
-public sealed partial class StatusDiagnosisTests
+public sealed partial class AdviserTests
 {
     private const string StartsIfNeeded = "If it is not online then: pcs cluster start n2$";
     private const string SwitchOn = "^switch n2 on. .*: pcs cluster start n2. Only if .*: pcs cluster node remove n2";
     private const string Reboot = "^reboot n2.*: ssh n2 systemctl reboot$";
 
-    private static readonly DateTimeOffset s_now = DateTimeOffset.UtcNow;
+    private static readonly DateTimeOffset s_now = Views.Run.Started;
     private static readonly Token s_held = Token.Held("n2", "run-1", "boot", s_now);
     private static readonly Token s_parked = Token.Parked("n2", "run-1", "boot", s_now, "oops");
     private static readonly Token s_own = Token.Held("n1", "run-1", "boot", s_now);
@@ -27,7 +26,7 @@ public sealed partial class StatusDiagnosisTests
         Nodes = [Node("n1"), Node("n2")],
     };
 
-    private static readonly ClusterQuery s_cluster = new(s_view, Token.Free, Rehearsal: null, Holds: [], Histories: []);
+    private static readonly Situation s_cluster = new(s_view, Token.Free, s_now);
 
     private static readonly LocalState s_here = new(
         new JournalEntry(null), WorkerAlive: false, Stuck: null, ActionRequired: null);
@@ -72,7 +71,7 @@ public sealed partial class StatusDiagnosisTests
     public void a_reboot_that_may_be_due_is_not_called_a_patch(KernelReboot reboot, string summary) => Says(
         With(Token.Free, Published("kpatch-state", "due")) with
         {
-            Policy = Parameters.Defaults with { Reboot = reboot },
+            Configured = Parameters.Defaults with { Reboot = reboot },
         },
         $"^no node is being patched, and {summary}",
         null);
@@ -115,13 +114,18 @@ public sealed partial class StatusDiagnosisTests
     public void a_node_that_waits_for_its_window_says_why_its_last_run_was_refused(
         Verdict verdict, string state, bool isReported)
     {
-        var run = Runs.Full with { Verdict = verdict, Reason = "fencing is disabled (fencing.disabled)" };
+        var run = Views.Run with
+        {
+            Verdict = verdict,
+            Ended = new(2026, 12, 31, 21, 15, 0, TimeSpan.Zero),
+            Reason = "fencing is disabled (fencing.disabled)",
+        };
         var history = new NodeHistory("n2", [RunSummary.Of(run)]);
 
         Says(
             With(Token.Free, Published("kpatch-state", state)) with { Histories = [history] },
             isReported
-                ? @"^n2 was not patched at 2026-01-31 21:15:00 UTC: fencing is disabled \(fencing.disabled\)$"
+                ? @"^n2 was not patched at 2026-12-31 21:15:00 UTC: fencing is disabled \(fencing.disabled\)$"
                 : "^no node is being patched",
             null);
     }
@@ -211,7 +215,7 @@ public sealed partial class StatusDiagnosisTests
     public void what_to_do_is_never_read_from_the_state_of_another_node(string state, bool isParked)
     {
         var cluster = With(isParked ? s_parked : Token.Free, Published("kpatch-state", state));
-        var (summary, whatToDo) = new StatusQuery(cluster, s_here, Wanted: null).Explain();
+        var (summary, whatToDo) = Adviser.Advise(cluster);
         Assert.That(summary, Does.StartWith("n2").And.Not.Contain("evil"));
         Assert.That(whatToDo, Is.Not.Null.And.Not.Contain("evil"));
     }
@@ -257,7 +261,7 @@ public sealed partial class StatusDiagnosisTests
     public void the_parameters_are_known_on_a_node_whose_agent_is_stopped()
     {
         var policy = Parameters.Defaults with { Pause = TimeSpan.FromHours(1) };
-        var query = new StatusQuery(s_cluster with { Policy = policy }, s_here, Wanted: null);
+        var query = s_cluster with { Configured = policy };
         Assert.That(query.Policy, Is.EqualTo(policy));
     }
 
@@ -274,9 +278,9 @@ public sealed partial class StatusDiagnosisTests
     [Test]
     public void an_unfinished_run_without_a_worker_is_reported()
     {
-        var run = s_here with { Journal = new JournalEntry(Runs.InPhase(Phase.Drain)) };
+        var run = s_here with { Journal = new JournalEntry(Views.Run with { Phase = Phase.Drain }) };
         var damaged = s_here with { Journal = new JournalEntry(null, "the journal is damaged") };
-        var waiting = s_here with { Journal = new JournalEntry(Runs.InPhase(Phase.Acquire)) };
+        var waiting = s_here with { Journal = new JournalEntry(Views.Run with { Phase = Phase.Acquire }) };
         var crashing = run with { ActionRequired = "the worker keeps crashing: oops. To do: end the standby" };
         const string StartWorker = "systemctl start pcmk-kpatch-run";
         Says(With(s_own), "n1 has an unfinished run but no worker", StartWorker, run);
@@ -292,7 +296,7 @@ public sealed partial class StatusDiagnosisTests
     [Test]
     public void only_a_standby_that_no_run_will_end_must_be_ended_by_you()
     {
-        ClusterQuery InStandby(Token? token, NodeView node) => With(token, node) with { InOurStandby = ["n2"] };
+        Situation InStandby(Token? token, NodeView node) => With(token, node) with { InOurStandby = ["n2"] };
         Says(
             InStandby(Token.Free, Node("n2")),
             "n2 was left in standby without a run",
@@ -320,7 +324,7 @@ public sealed partial class StatusDiagnosisTests
         Assert.That(Cluster(s_own).LeftInStandby, Is.EqualTo(standby));
         Assert.That(Cluster(Token.Free).LeftInStandby, Is.EqualTo(standby));
 
-        ClusterQuery Cluster(Token token) => With(token) with { InOurStandby = standby };
+        Situation Cluster(Token token) => With(token) with { InOurStandby = standby };
     }
 
     [Test]
@@ -350,7 +354,7 @@ public sealed partial class StatusDiagnosisTests
                 Name = name,
                 IsMember = isMember,
             };
-        ClusterQuery Of(params NodeView[] nodes) => s_cluster with { View = s_view with { Nodes = nodes } };
+        Situation Of(params NodeView[] nodes) => s_cluster with { View = s_view with { Nodes = nodes } };
         var byHand = $"^hold the rollout, and patch far by hand: {Catalogue.HowToPatchByHand}$";
         Says(Of(Node("n1"), Asking("far", false)), "^far: far wants it$", byHand);
         Says(
@@ -370,7 +374,7 @@ public sealed partial class StatusDiagnosisTests
             Attributes = new Dictionary<string, string> { [name] = value },
         };
 
-    private static ClusterQuery With(Token? token, NodeView? other = null) =>
+    private static Situation With(Token? token, NodeView? other = null) =>
         s_cluster with
         {
             Token = token,
@@ -382,9 +386,9 @@ public sealed partial class StatusDiagnosisTests
 
     private static NodeView Node(string name) => Views.Node(name);
 
-    private static void Says(ClusterQuery cluster, string summary, string? remedy, LocalState? here = null)
+    private static void Says(Situation cluster, string summary, string? remedy, LocalState? here = null)
     {
-        var (said, whatToDo) = new StatusQuery(cluster, here ?? s_here, Wanted: null).Explain();
+        var (said, whatToDo) = Adviser.Advise(cluster with { Here = here ?? s_here });
         Assert.That(said, Does.Match(summary));
         Assert.That(whatToDo, remedy is null ? Is.Null : Does.Match(remedy));
     }

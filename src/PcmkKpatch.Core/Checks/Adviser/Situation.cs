@@ -1,0 +1,118 @@
+namespace PcmkKpatch.Core.Checks;
+
+/// <summary>What this node and the cluster say about the rollout in one moment.</summary>
+/// <param name="View">The cluster. Whether its DC is idle is not asked.</param>
+/// <param name="Token">The token, or null if there is none.</param>
+/// <param name="Now">The time by which ages and countdowns are shown.</param>
+public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset Now)
+{
+    /// <summary>What this node's own files say.</summary>
+    public LocalState Here { get; init; } = new(new JournalEntry(null), WorkerAlive: false, null, null);
+
+    /// <summary>The cluster is stopped on this node for an update, so only its own files are known.</summary>
+    public bool IsOutside { get; init; }
+
+    /// <summary>The name of the cluster, or null.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The agent's parameters in the CIB. Null if they are unknown.</summary>
+    public Policy? Configured { get; init; }
+
+    /// <summary>The parameters with which the agent is started here. Null if it is not.</summary>
+    public Policy? Wanted { get; init; }
+
+    /// <summary>The requested rehearsal, or null.</summary>
+    public RehearsalRequest? Rehearsal { get; init; }
+
+    /// <summary>The requested update, or null.</summary>
+    public UpdateRequest? Update { get; init; }
+
+    /// <summary>The holds in force.</summary>
+    public IReadOnlyList<StoredHold> Holds { get; init; } = [];
+
+    /// <summary>The last runs of each node. Records that this version cannot read are left out.</summary>
+    public IReadOnlyList<NodeHistory> Histories { get; init; } = [];
+
+    /// <summary>The nodes in the standby of a run.</summary>
+    public IReadOnlyList<string> InOurStandby { get; init; } = [];
+
+    /// <summary>The patches that no node loads.</summary>
+    public IReadOnlyList<Quarantine> Quarantines { get; init; } = [];
+
+    /// <summary>The patch that a run on this node would choose. Only read if there is a quarantine.</summary>
+    public PatchModule? InstalledPatch { get; init; }
+
+    /// <summary>No run starts, because a record in the CIB cannot be read, or an upgrade is not complete.</summary>
+    public IReadOnlyList<Issue> StoredIssues { get; init; } = [];
+
+    /// <summary>What the nodes have published about a patch that they lack.</summary>
+    public IReadOnlyList<Finding> Lacks { get; init; } = [];
+
+    /// <summary>Until when a node waits between two runs. Null if none does.</summary>
+    public DateTimeOffset? TrialEnd { get; init; }
+
+    /// <summary>Names the fail counts that a run has left behind; null if there are none.</summary>
+    public Issue? LeftBans { get; init; }
+
+    /// <summary>What keeps the agent from being started; null if nothing does.</summary>
+    public Issue? AgentIssue { get; init; }
+
+    /// <summary>Only read if this node has no quorum.</summary>
+    public VotesView? Votes { get; init; }
+
+    /// <summary>The services that are down because of a run; null if there are none.</summary>
+    public Fact<RunOutage?> Outage { get; init; } = Fact.Known<RunOutage?>(null);
+
+    /// <summary>All that should run, and are neither running nor moving. Null if that was not asked.</summary>
+    public Fact<Outages>? Down { get; init; }
+
+    /// <summary>Law 16: a node in our standby has a copy that may lack writes. Null if there is none.</summary>
+    public Issue? StaleCopy { get; init; }
+
+    /// <summary>The agent's parameters. A run's standby stops the agent, so they come from the cluster first.</summary>
+    public Policy Policy => Configured ?? Wanted ?? Parameters.Defaults;
+
+    /// <summary>The token was taken longer ago than any run takes.</summary>
+    public bool TokenIsOld => Token is { } token && Policy.IsOverdue(token, Now);
+
+    /// <summary>When a node was last updated. Null if none is known.</summary>
+    public DateTimeOffset? LastUpdate => Histories.Max(history => history.LastUpdate);
+
+    /// <summary>The nodes in our standby that have no run: the token does not name them.</summary>
+    public IReadOnlyList<string> LeftInStandby => [.. InOurStandby.Where(node => Token?.HasRunOn(node) != true)];
+
+    /// <summary>
+    /// Why the worker of this node needs you. If it only waits for the token or a quarantine, this is null: the cluster
+    /// knows better what to do now.
+    /// </summary>
+    internal string? RequiredAction =>
+        Here.ActionRequired is { } text && !Blame.IsOnlyWaiting(text) && !IsAboutKnownQuarantine(text) ? text : null;
+
+    private bool IsAboutKnownQuarantine(string requiredAction) => Quarantines.Count > 0
+        && requiredAction.Contains($"({Catalogue.PatchQuarantined.Id})", StringComparison.Ordinal);
+}
+
+/// <summary>What this node's own files say. They can be read if the cluster is down, too.</summary>
+/// <param name="Journal">Its unfinished run.</param>
+/// <param name="WorkerAlive">A worker runs.</param>
+/// <param name="Stuck">The worker that is alive and makes no progress, or null.</param>
+/// <param name="ActionRequired">Why the worker needs you, or null.</param>
+public sealed record LocalState(JournalEntry Journal, bool WorkerAlive, StuckWorker? Stuck, string? ActionRequired)
+{
+    /// <summary>Why a probation or a quarantine on this node cannot be read, or null.</summary>
+    public string? UnreadablePatch { get; init; }
+
+    /// <summary>Why the record of a run that has ended cannot be read, or null.</summary>
+    public string? UnreadableRun { get; init; }
+}
+
+/// <summary>A worker that is stopped or hangs.</summary>
+/// <param name="Overdue">How late its heartbeat is.</param>
+/// <param name="Process">Its process id, or null if that is unknown.</param>
+/// <param name="State">The state of that process, a letter as in ps(1); null if that is unknown.</param>
+public sealed record StuckWorker(TimeSpan Overdue, int? Process, char? State)
+{
+    public string What => $"the worker {(State is 'T' or 't' ? "is stopped" : "hangs")}";
+
+    public string Why => $"{What}: its heartbeat is {Overdue.TotalSeconds:0} s late";
+}
