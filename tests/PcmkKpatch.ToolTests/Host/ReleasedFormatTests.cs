@@ -141,7 +141,7 @@ internal sealed class ReleasedFormatTests(string commit)
 
     // Since 0.3.0, a trial has these words in addition.
     private string WithoutNewWords(string history) =>
-        commit is "7463dd3f" or "711010fe" ? Regex.Replace(history, " also= load=[0-9a-f]+", "") : history;
+        commit is "7463dd3f" or "711010fe" ? Regex.Replace(history, " also= load=[0-9a-f]*", "") : history;
 
     [TestCase("patched", "state")]
     [TestCase("load", "state")]
