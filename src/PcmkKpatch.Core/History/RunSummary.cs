@@ -88,14 +88,14 @@ public sealed record RunSummary
     public bool IsGood => EnumText.Parse<Verdict>(Verdict)?.IsSuccess() == true;
 
     /// <summary>The run left the kernel unchanged, and the node tries again later.</summary>
-    public bool IsPostponed => Verdict == Runs.Verdict.Refused.Word()
-        || Verdict == Runs.Verdict.DrainFailed.Word()
-        || Verdict == Runs.Verdict.Cancelled.Word()
-        || Verdict == Runs.Verdict.AgentStopped.Word()
+    public bool IsPostponed => Verdict == Protocol.Verdict.Refused.Word()
+        || Verdict == Protocol.Verdict.DrainFailed.Word()
+        || Verdict == Protocol.Verdict.Cancelled.Word()
+        || Verdict == Protocol.Verdict.AgentStopped.Word()
         || IsDeferred;
 
     /// <summary>Nothing has gone wrong: the node waits for a trial.</summary>
-    public bool IsDeferred => Verdict == Runs.Verdict.Deferred.Word();
+    public bool IsDeferred => Verdict == Protocol.Verdict.Deferred.Word();
 
     /// <summary>A run may also be postponed after its node was updated, for example if another node is lost.</summary>
     public bool HasChangedNothing => IsPostponed && Updated is null;

@@ -38,7 +38,7 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
         {
             _ when !node.IsMember => ("not patched", published.ActionRequired ? Tone.Bad : Tone.Plain),
             _ when token is { State: TokenState.Parked } && token.Node == node.Name => ("parked", Tone.Bad),
-            { RunPhase: null } when Blame.FindFailedNode(token) == node.Name => ("halted", Tone.Bad),
+            { RunPhase: null } when token?.FailedNode == node.Name => ("halted", Tone.Bad),
             _ when isOnlyWaiting => ("waiting", Tone.Plain),
             _ => (Describe(published), ToneOf(node, published)),
         };

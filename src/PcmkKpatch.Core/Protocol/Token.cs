@@ -87,6 +87,16 @@ public sealed record Token
     /// <summary>Why the node is parked, or the rollout is halted. Only for administrators: it may be cut.</summary>
     public string Reason { get; private init; } = "";
 
+    /// <summary>The same as data. Null unless the token is parked or halted.</summary>
+    public Failure? Failure
+    {
+        get => State is TokenState.Parked or TokenState.Halted ? field ?? Stored.FormerFailure.Guess(this) : null;
+        init;
+    }
+
+    /// <summary>The node whose failure has halted the rollout. Null if it is not halted.</summary>
+    public string? FailedNode => State == TokenState.Halted ? Failure!.Node : null;
+
     /// <summary>The node that should take the free token next; null if any node may.</summary>
     public string? Next { get; private init; }
 
@@ -102,9 +112,7 @@ public sealed record Token
     public bool IsReboot => State == TokenState.Held && Use is TokenUse.Reboot or TokenUse.Update;
 
     /// <summary>After this time, the holder should be back in the cluster. Null if it has not said that.</summary>
-    public TimeSpan? LongestAbsence => IsReboot && Reason.Split(' ') is ["back", "within", var seconds, "s"]
-        ? CibText.Seconds(seconds)
-        : null;
+    public TimeSpan? LongestAbsence { get => IsReboot ? field : null; private init; }
 
     /// <summary>The free token that this node should take next. Null: any node may.</summary>
     public static Token FreeFor(string? next) =>
@@ -146,8 +154,20 @@ public sealed record Token
     {
         var before = from.State == TokenState.Parked ? $"; {from.Node} was parked: {from.Reason}" : "";
         var reason = $"released by {by}, {why}{before}";
-        return Make("halted", from.Node, from.Run, from.Boot, since, from.Use, build: "", by, reason);
+        return Make("halted", from.Node, from.Run, from.Boot, since, from.Use, build: "", by, reason) with
+        {
+            Failure = from.Failure,
+        };
     }
+
+    /// <summary>The token with the failure that the CIB has beside it, unless that is of another run.</summary>
+    public Token With(string? failure) =>
+        failure is not null && State is TokenState.Parked or TokenState.Halted
+            ? this with { Failure = Failure.Parse(failure, Run) }
+            : this;
+
+    /// <summary>The run of another node has halted the rollout, because this one has failed in its trial.</summary>
+    public bool HasFailedInTrial(string node) => FailedNode == node && Node != node;
 
     /// <summary>True if that run holds the token, parked or not.</summary>
     public bool IsHeldBy(string node, string run) => IsHeldOn(node) && Run == run;
@@ -206,6 +226,9 @@ public sealed record Token
             Build = build,
             ReleasedBy = by,
             Reason = why,
+            LongestAbsence = words[8].Split("%20") is ["why=back", "within", var seconds, "s"]
+                ? CibText.Seconds(seconds)
+                : null,
         };
     }
 

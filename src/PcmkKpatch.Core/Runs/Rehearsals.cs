@@ -63,7 +63,7 @@ public sealed record RehearsalOutcome
     /// <summary>See <see cref="RehearsalNotes.Warnings"/>.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    public bool IsGood => Verdict == Runs.Verdict.Rehearsed.Word();
+    public bool IsGood => Verdict == Protocol.Verdict.Rehearsed.Word();
 
     /// <summary>
     /// What a node publishes about its rehearsals: the result of the requested one, because other nodes wait for it,

@@ -126,11 +126,20 @@ public sealed record Run
 
     public Verdict Verdict { get; init; }
 
-    /// <summary>The reason for the verdict, one sentence.</summary>
+    /// <summary>The reason for the verdict, one sentence. No decision depends on it.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>The id of the issue that refused the run; null if none did.</summary>
     public string? RefusedBy { get; init; }
+
+    /// <summary>The node that has failed in the trial for which this run waited; null if none did.</summary>
+    public string? FailedInTrial { get; init; }
+
+    /// <inheritdoc cref="Failure.StartsSameKernel"/>
+    public bool StartsSameKernel { get; init; }
+
+    /// <inheritdoc cref="Failure.RollbackRefusedBy"/>
+    public string? RollbackRefusedBy { get; init; }
 
     /// <summary>Lines of the kernel log, stacks of tasks and the like. Only the first ones are kept.</summary>
     public IReadOnlyList<string> Evidence { get; init; } = [];

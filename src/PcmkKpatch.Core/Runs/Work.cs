@@ -45,6 +45,9 @@ public sealed class Work(params Change[] changes)
 
     public bool Reboots => Find<BootKernel>() is not null;
 
+    /// <summary>The node returns with another kernel.</summary>
+    public bool ChangesKernel => Find<BootKernel>() is { } boot && boot.To != boot.From;
+
     /// <inheritdoc cref="BootKernel.IsRequested"/>
     public bool IsRebootRequested => Find<BootKernel>() is { IsRequested: true };
 

@@ -98,7 +98,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
             return failure;
         // Only the node that has the problem shows it in "pcs status". Those that wait for it are healthy.
         var hasOwnProblem = node.ReadRequiredAction() is { } why && !Blame.IsOnlyWaiting(why);
-        if (hasOwnProblem || Blame.FindFailedNode(cib.Token) == node.Host.Node)
+        if (hasOwnProblem || cib.Token?.FailedNode == node.Host.Node)
             return YouMustAct;
         if (!isProbe)
             CleanUp(cib.Token);

@@ -22,7 +22,7 @@ internal static class WorkerStart
         || seen.Cib.Token?.IsHeldOn(node.Host.Node) == true
         || IsAskedForTrial(node, seen)
         // It has failed in that trial, so the worker parks it.
-        || Blame.HasFailedInTrial(seen.Cib.Token, node.Host.Node)
+        || seen.Cib.Token?.HasFailedInTrial(node.Host.Node) == true
         || (seen.Rehearsals is { } done
             && RehearsalNotes.IsWanted(seen.Cib.Rehearsal!, node.Host.Node, done, node.Now));
 

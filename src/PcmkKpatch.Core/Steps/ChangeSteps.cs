@@ -40,7 +40,7 @@ internal abstract class ChangeSteps(RunContext context) : PhaseSteps(context)
     protected Outcome ParkAfterUpdate(Run run, string failure)
     {
         KeepNodeBootable(run);
-        return LeaveParked(run with { Verdict = Verdict.UpdateFailed, Reason = ParkedAdvice.AfterUpdate + failure });
+        return LeaveParked(run with { Verdict = Verdict.UpdateFailed, Reason = UpdateHasFailed + failure });
     }
 
     protected void KeepNodeBootable(Run run)

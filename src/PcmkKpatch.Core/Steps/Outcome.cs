@@ -34,6 +34,8 @@ internal abstract record Outcome
 /// <summary>The words in which a phase says its <see cref="Outcome"/>.</summary>
 internal static class Outcomes
 {
+    public const string UpdateHasFailed = "the update has failed: ";
+
     public static Outcome Stay(StepResult step) => new Outcome.Staying(step);
 
     /// <inheritdoc cref="StepResult.AtOnce"/>
@@ -58,7 +60,7 @@ internal static class Outcomes
 
     public static Outcome Fail(Run run, Verdict verdict, string reason) => new Outcome.Failed(run, verdict, reason);
 
-    public static Outcome Fail(Run run, Ending ending) => Fail(run, ending.Verdict, ending.Reason);
+    public static Outcome Fail(Run run, Ending ending) => Fail(ending.NoteIn(run), ending.Verdict, ending.Reason);
 
     public static Outcome Refuse(Run run, Issue issue) =>
         Fail(run with { RefusedBy = issue.Id }, Verdict.Refused, issue.ToString());

@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Core.Steps;
 
 /// <summary>Why a run cannot continue.</summary>
-internal sealed record Ending(Verdict Verdict, string Reason)
+internal sealed record Ending(Verdict Verdict, string Reason, string? FailedInTrial = null)
 {
     public static Ending AgentStopped { get; } = new(Verdict.AgentStopped, "the agent was stopped on this node");
 
@@ -11,8 +11,12 @@ internal sealed record Ending(Verdict Verdict, string Reason)
     /// <param name="details">What it has reported, or null.</param>
     public static Ending OfTrial(Trial trial, string node, string what, string? details = null) => new(
         Verdict.TrialFailed,
-        $"{node} {what}{Blame.InTrial}{trial.Subject}, so no other node gets that"
-            + (details is null ? "" : $": {details}"));
+        $"{node} {what} in its trial under load with {trial.Subject}, so no other node gets that"
+            + (details is null ? "" : $": {details}"),
+        node);
+
+    /// <summary>The run knows the node that has failed in its trial, whatever happens to it later.</summary>
+    public Run NoteIn(Run run) => run with { FailedInTrial = run.FailedInTrial ?? FailedInTrial };
 }
 
 /// <summary>Why a run must end, or its node must return early: you, a lost node, or a service that is down.</summary>

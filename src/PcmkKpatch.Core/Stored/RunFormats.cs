@@ -91,6 +91,12 @@ public static class RunFormats
     {
         _ = run.Remove("is_by_hand");
         Add(run, """ "has_ended_standby": false, "failing_before": [], "handover": null, "time_needed": null """);
+        var reason = run["reason"]?.ToString() ?? "";
+        var isParked = run["phase"]?.ToString() == Phase.Parked.Word();
+        var failed = FormerFailure.FindFailedInTrial(reason);
+        run["failed_in_trial"] = failed == run["node"]?.ToString() ? null : failed;
+        run["starts_same_kernel"] = isParked && FormerFailure.StartsSameKernel(reason);
+        run["rollback_refused_by"] = isParked ? FormerFailure.FindRollbackRefusal(reason) : null;
         if (run["trial"] is not JsonObject trial)
             return;
         Add(trial, """ "monitor_time": "00:00:00" """);

@@ -130,6 +130,7 @@ internal sealed class SimAdmin(World world)
     public void UndoConfiguration() => Configure("undoes what was changed", c => new CibConfiguration
     {
         Token = c.Token,
+        Failure = c.Failure,
         Standby = c.Standby,
         Quarantines = c.Quarantines,
         Rehearsal = c.Rehearsal,

@@ -34,7 +34,7 @@ internal sealed class SimUpdates(World world)
     {
         var id = _lastUpdate ?? Request!.Id;
         var token = world.Cluster.TokenNow;
-        var failed = token.State == TokenState.Parked ? token.Node : Blame.FindFailedNode(token);
+        var failed = token.State == TokenState.Parked ? token.Node : token.FailedNode;
         var kernel = world.Nodes[0].Packages.ReadPast(id).FindKernels(packages)?.Former ?? "";
         Write(CreateRequest(kernel, UpdateKind.Undo) with
         {

@@ -91,6 +91,15 @@ internal sealed class WrittenFormatTests
         ["files/journal-1"] = WriteJournal,
         ["files/first-seen-2"] = () => [s_seen.Lines.TrimEnd()],
         ["cluster/token-3"] = WriteTokens,
+        ["cluster/failure-1"] = () =>
+        [
+            .. Words<Suspect>(),
+            new Failure(Verdict.TrialFailed, Odd, Suspect.Patch).ToText("run-1"),
+            new Failure(Verdict.Unhealthy, "n1", Suspect.Kernel)
+            {
+                StartsSameKernel = true, RollbackRefusedBy = "cluster.quorum", KeepsServices = true,
+            }.ToText("run-1"),
+        ],
         ["cluster/hold-1"] = () => [Hold.Of("n1", s_now, Odd, "anna").Text, Hold.Of(null, null, "", null).Text],
         ["cluster/rehearsal-1"] = () => [RehearsalRequest.Of("r1", ["n1", "n2"], Odd, s_now).Text],
         ["cluster/history-4"] = () =>

@@ -12,6 +12,9 @@ internal static class CibAdmin
     /// <summary>The id of the token's nvpair.</summary>
     public const string TokenId = "pcmk-kpatch-token";
 
+    /// <summary>The id of the nvpair with the failure of a parked or halted token.</summary>
+    public const string FailureId = "pcmk-kpatch-failure";
+
     /// <summary>The id of the nvpair that requests a rehearsal.</summary>
     public const string RehearsalId = "pcmk-kpatch-rehearsal";
 
@@ -78,14 +81,18 @@ internal static class CibAdmin
     public static Token? QueryToken()
     {
         const string OldSet = $"//crm_config/*[@id='{FirstReleaseSet.Id}' and nvpair[@id='{TokenId}']]";
-        var found = QueryPath($"{TokenPath}] | {OldSet}");
-        return found is [.., { Name: "nvpair" } pair] ? Token.Parse(pair.Required(Name, "value")) : FindToken(found);
+        var found = QueryPath($"{TokenPath} or @id='{FailureId}'] | {OldSet}");
+        return FindToken(found.SelectMany(one => one.Name == "nvpair" ? [one] : FindPairs(one)));
     }
 
-    private static Token? FindToken(IEnumerable<XmlElement> sets) => sets
-        .SelectMany(set => FindPairs(set).Where(pair => pair.GetAttribute("id") == TokenId).Select(pair =>
-            FirstReleaseSet.ParseToken(ReadValue(pair).Text, set.GetAttribute("id") == FirstReleaseSet.Id)))
-        .LastOrDefault();
+    private static Token? FindToken(IEnumerable<XmlElement> pairs)
+    {
+        XmlElement? Find(string id) => pairs.LastOrDefault(pair => pair.GetAttribute("id") == id);
+        if (Find(TokenId) is not { } token)
+            return null;
+        var isOld = (token.ParentNode as XmlElement)?.GetAttribute("id") == FirstReleaseSet.Id;
+        return FirstReleaseSet.ParseToken(ReadValue(token).Text, isOld).With(Find(FailureId)?.GetAttribute("value"));
+    }
 
     /// <summary>Reads the text of the requested rehearsal. Null if none is requested.</summary>
     public static string? QueryRehearsal() => QueryValue(RehearsalPath);
@@ -189,7 +196,7 @@ internal static class CibAdmin
         IEnumerable<string> FindAll(string prefix) =>
             values.Where(value => value.Id.StartsWith(prefix, StringComparison.Ordinal)).Select(value => value.Text);
         return new Ours(
-            FindToken(sets),
+            FindToken(sets.SelectMany(set => FindPairs(set))),
             Find(RehearsalId) is { } request ? RehearsalRequest.Parse(request) : null,
             [.. found.SelectMany(ReadHolds)],
             [.. FindAll(HistoryPrefix).Select(FirstReleaseWords.TranslateHistory)],
@@ -291,19 +298,19 @@ internal static class CibAdmin
     private static bool PutAt(string path, params CibValue[] values) =>
         CibWriter.TryAt("--modify", path, "--xml-text", SetXml(values));
 
-    /// <summary>Writes a value if there is none.</summary>
-    public static bool Create(CibValue value)
+    /// <summary>Writes a value if there is none, and the others with it.</summary>
+    public static bool Create(CibValue value, params CibValue[] others)
     {
-        bool Add() => PutAt($"{SetPath} and not(nvpair[@id='{value.Id}'])]", value);
+        bool Add() => PutAt($"{SetPath} and not(nvpair[@id='{value.Id}'])]", [value, .. others]);
         // If our property set exists, "--create" fails, and every node logs an error. Another node may have created
         // the set meanwhile.
-        return Add() || (!Has($"{SetPath}]") && CreateSet(value)) || Add();
+        return Add() || (!Has($"{SetPath}]") && CreateSet([value, .. others])) || Add();
     }
 
     // False if it exists already.
-    private static bool CreateSet(CibValue value)
+    private static bool CreateSet(CibValue[] values)
     {
-        string[] arguments = ["--create", "-o", "crm_config", "--xml-text", SetXml(value)];
+        string[] arguments = ["--create", "-o", "crm_config", "--xml-text", SetXml(values)];
         var answer = CibWriter.TryRun(Name, arguments);
         return answer.ExitCode switch
         {
@@ -318,7 +325,7 @@ internal static class CibAdmin
     public static bool Swap(string id, string? from, string? to, params CibValue[] others)
     {
         if (from is null)
-            return to is null || Create(new CibValue(id, to));
+            return to is null || Create(new CibValue(id, to), others);
         var isOld = $"nvpair[@id='{id}' and @value='{from}']";
         if (to is not null)
             return PutAt($"{SetPath} and {isOld}]", [new(id, to), .. others]);

@@ -30,7 +30,7 @@ internal static class CibOnDisk
             var text = ValueIn(start, CibAdmin.TokenId);
             var token = text is null ? null : FirstReleaseSet.ParseToken(text, old.HasToken);
             var request = ValueIn(start, CibAdmin.RehearsalId) is { } words ? RehearsalRequest.Parse(words) : null;
-            return new StoredCib(token, request, InOurStandby(start))
+            return new StoredCib(token?.With(ValueIn(start, CibAdmin.FailureId)), request, InOurStandby(start))
             {
                 HasOldProperties = old.HasAny,
                 Update = ValueIn(start, CibUpdates.Id) is { } update ? UpdateRequest.Parse(update) : null,

@@ -15,7 +15,9 @@ internal sealed class CibToken : ITokenStore
     {
         if (from is { HasOldFormat: true } && Catalogue.UpgradeTokenOld.With() is var old)
             throw new ToolFailedException("the CIB", null, NodeState.JoinRemedy(old.ToString(), old.Remedy));
-        return CibStore.Swap(CibAdmin.TokenId, from?.Text, to?.Text, history is null ? [] : [history]);
+        var failure = to?.Failure is { } why ? new CibValue(CibAdmin.FailureId, why.ToText(to.Run)) : null;
+        CibValue?[] others = [from is null ? null : history, failure];
+        return CibStore.Swap(CibAdmin.TokenId, from?.Text, to?.Text, [.. others.OfType<CibValue>()]);
     }
 }
 

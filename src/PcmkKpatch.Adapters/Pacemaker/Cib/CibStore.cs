@@ -7,7 +7,7 @@ internal static class CibStore
     /// <param name="id">The id of its nvpair.</param>
     /// <param name="from">The old text.</param>
     /// <param name="to">The new text.</param>
-    /// <param name="others">They are written in the same change, but only if there are both texts.</param>
+    /// <param name="others">They are written in the same change, unless the value is deleted.</param>
     /// <returns>False if it had another text and was not changed.</returns>
     /// <exception cref="ToolFailedException">The value may have been changed or not.</exception>
     public static bool Swap(string id, string? from, string? to, params CibValue[] others)

@@ -6,37 +6,24 @@ namespace PcmkKpatch.Core.Checks;
 /// </summary>
 public static class ParkedAdvice
 {
-    /// <summary>The reason begins with this if the packages of an update are not as they should be.</summary>
-    public const string AfterUpdate = "the update has failed: ";
-
     public const string HowToUndo = "take the update back: pcmk-kpatch update --undo";
-
-    private const string NotRebooted = "; not rebooted, because ";
-    private const string Staying = "; its services stay there, because ";
-
-    /// <summary>The reason of a run whose rollback this issue prevents.</summary>
-    public static string DescribeRefusedRollback(string reason, Issue issue) => $"{reason}{NotRebooted}{issue}";
-
-    /// <summary>The reason of a run, with the issue that keeps the services on its node if there is one.</summary>
-    public static string DescribeStay(string reason, string issue) =>
-        issue.Length == 0 ? reason : reason + Staying + issue;
 
     /// <param name="token">The token of the parked node.</param>
     /// <param name="view">The cluster. Null if the advice must not change with it, as in a notice.</param>
     /// <param name="requested">The update that the other nodes are still to get. Null if there is none.</param>
     public static string Find(Token token, ClusterView? view = null, UpdateKind? requested = UpdateKind.All)
     {
-        var (node, reason) = (token.Node, token.Reason);
-        if (reason.StartsWith(AfterUpdate, StringComparison.Ordinal))
+        var (node, failure) = (token.Node, token.Failure!);
+        if (failure.Suspect == Suspect.HalfUpdate)
             return $"fix that cause, and repeat the update. On {node}: pcmk-kpatch update --repair";
         var isUpdated = token.Use == TokenUse.Update;
         if (isUpdated && requested is UpdateKind.Hook or UpdateKind.HookAndReboot)
             return $"leave {node} parked, and withdraw the update for the other nodes: pcmk-kpatch update --cancel";
         if (isUpdated && requested is not null)
             return HowToUndo;
-        if (FindObstacle(node, reason, view) is { } obstacle)
+        if (FindObstacle(node, failure, view) is { } obstacle)
             return $"do not reboot {node} yet, because that is not safe. {obstacle}";
-        if (StartsSameKernel(reason))
+        if (failure.StartsSameKernel)
         {
             return $"make the former kernel of {node} the default with grubby, or choose it at the console. Then "
                 + $"reboot it: {HowToReboot(node, view)}";
@@ -52,20 +39,19 @@ public static class ParkedAdvice
         view?.LocalNode == node ? "systemctl reboot" : $"ssh {node.AsWord()} systemctl reboot";
 
     // What to do before a reboot. Null if nothing is known to be in its way.
-    private static string? FindObstacle(string node, string reason, ClusterView? view)
+    private static string? FindObstacle(string node, Failure failure, ClusterView? view)
     {
         if (view is not null && ClusterChecks.Check(view).FirstOrDefault() is { } issue)
             return $"First fix that {issue.Why}: {issue.Remedy}";
-        if (reason.Contains(Staying, StringComparison.Ordinal) && view?.ActiveOn(node) is not [])
+        if (failure.KeepsServices && view?.ActiveOn(node) is not [])
         {
             return "First let another node run its services, and clean up their failures. If they do not leave then, "
                 + "put it in standby. To see them: crm_mon -1rf";
         }
 
-        if (!reason.Contains(NotRebooted, StringComparison.Ordinal))
+        // Root types what is shown, so the words come from the catalogue.
+        if (failure.RollbackRefusedBy is not { } id)
             return null;
-        // Only the id is taken from the reason. Root types what is shown, so the words come from the catalogue.
-        var id = reason[(reason.LastIndexOf('(') + 1)..].Split(')')[0];
         // The view shows that this has passed.
         if (view is not null && id.StartsWith("cluster.", StringComparison.Ordinal))
             return null;
@@ -78,9 +64,4 @@ public static class ParkedAdvice
             + (isComplete ? $": {remedy}" : $". To see how, run on {node}: pcmk-kpatch check")
             + $". After that, reboot {node}";
     }
-
-    // A node that has crashed is only parked if it runs its new kernel again.
-    private static bool StartsSameKernel(string reason) =>
-        reason.Contains("; rebooted, but it started ", StringComparison.Ordinal)
-        || reason.Contains(" crashed in phase ", StringComparison.Ordinal);
 }

@@ -47,7 +47,7 @@ public sealed record RolloutAdvice(ClusterView View, Token? Token, IReadOnlyList
             return TokenChecks.HowToRehearseAgain;
         if (Quarantines.Any(bad => HaltingRun?.Build is not { } build || build == bad.Build))
             return $"no node loads the quarantined patch again, so {Resume}";
-        var (verdict, node) = (EnumText.Parse<Verdict>(HaltingRun?.Verdict ?? ""), Blame.FindFailedNode(Token)!);
+        var (verdict, node) = (EnumText.Parse<Verdict>(HaltingRun?.Verdict ?? ""), Token.FailedNode!);
         var isChangeBad = verdict is Verdict.RebootFailed or Verdict.Unhealthy or Verdict.TrialFailed;
         var isOpen = Update is not null && Update.Id == HaltingRun?.Update;
         var mayUndo = HaltingRun is { IsUndo: false } run && (isOpen ? !Update!.AsksForHook : run.Updated > 0);

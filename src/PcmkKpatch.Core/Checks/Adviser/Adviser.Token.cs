@@ -37,7 +37,7 @@ public sealed partial class Adviser
     {
         var whatToDo = Steps.HowToContinue();
         var isHolderDown = View.Node(token.Node) is { Online: false };
-        var failed = View.Node(Blame.FindFailedNode(token)!);
+        var failed = View.Node(token.FailedNode!);
         var first = failed is { Online: false } ? $"{Outages.HowToStart(failed.Name)}. Then " : "";
         return !isHolderDown || !token.WasTakenFromNode
             ? new($"halted by {token.Node}: {token.Reason}", first + whatToDo)

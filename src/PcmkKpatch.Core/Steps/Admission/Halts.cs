@@ -45,7 +45,13 @@ public sealed class Halts(IHalts halts)
         var published = halts.ReadPublished();
         var resumed = published.Count == 0 ? [] : halts.ReadResumed();
         if (published.Values.FirstOrDefault(halt => !resumed.Contains(halt.Run)) is { } lost)
-            return Token.Halted(lost.Node, lost.Run, boot: "", now, Why);
+        {
+            return Token.Halted(lost.Node, lost.Run, boot: "", now, Why) with
+            {
+                Failure = new(Verdict.Undecided, lost.Node, Suspect.None),
+            };
+        }
+
         if (published.ContainsKey(node))
             halts.Publish(null);
         return null;

@@ -171,8 +171,7 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
         if (local.Standby && (!run.FoundInStandby || hadResources))
             return null;
         // A node that has failed in the trial is about to be drained, so its own instances need not return.
-        var failed = run.Verdict == Verdict.TrialFailed ? Blame.FindInReason(run.Reason) : null;
-        var nodes = view.Nodes.Select(node => node.Name == failed ? node with { Standby = true } : node);
+        var nodes = view.Nodes.Select(one => one.Name == run.FailedInTrial ? one with { Standby = true } : one);
         var missing = Baseline.Missing(run.ResourceBaseline, view with { Nodes = [.. nodes] }, mayLag: run.IsHandover);
         return missing.Count > 0 ? string.Join("; ", missing) : null;
     }

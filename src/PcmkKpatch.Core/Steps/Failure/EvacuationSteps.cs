@@ -20,7 +20,7 @@ internal sealed class EvacuationSteps(RunContext context) : PhaseSteps(context)
     // lost the change since.
     public Outcome? ParkAfterTrial(Run run, Token? token)
     {
-        if (!Blame.HasFailedInTrial(token, run.Node))
+        if (token?.HasFailedInTrial(run.Node) != true)
             return null;
         var last = Ports.Journal.ReadLast() is { HasReachedKernel: true } changed ? changed : null;
         var kernel = Ports.Kernel.Read();
@@ -41,7 +41,7 @@ internal sealed class EvacuationSteps(RunContext context) : PhaseSteps(context)
             Patch = last?.Patch,
             PatchBaseline = last?.PatchBaseline,
             Verdict = Verdict.Unhealthy,
-            Reason = token!.Reason,
+            Reason = token.Reason,
         });
     }
 

@@ -22,7 +22,8 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
             return ReturnToService(returned with { Reason = $"{run.Reason}; then {end.Reason}" });
         if (MembershipSteps.RepairParked(run) is { } repair)
             return repair;
-        var reason = ParkedAdvice.DescribeStay(run.Reason, run.WhyServicesStay);
+        var reason = run.Reason
+            + (run.WhyServicesStay.Length > 0 ? $"; its services stay there, because {run.WhyServicesStay}" : "");
         var parked = KeepTokenParked(run, reason);
         if (EvacuationSteps.BeginEvacuation(run, view) is { } step)
             return step;
@@ -62,10 +63,14 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
         var isUpdated = run is { Update: not null, Work.IsUndo: false, Verdict: not Verdict.RebootFailed };
         var use = isUpdated ? TokenUse.Update : run.UseOfToken();
         var build = run.Patch?.BuildId ?? token?.Build ?? "";
-        var parked = Token.Parked(run.Node, run.Id, run.Boot, Now.Wall, reason, use, build);
-        var isWritten = token is { State: TokenState.Parked } && (token.Run, token.Reason) == (run.Id, parked.Reason);
+        var parked = Token.Parked(run.Node, run.Id, run.Boot, Now.Wall, reason, use, build) with
+        {
+            Failure = run.OwnFailure(),
+        };
+        var isWritten = token is { State: TokenState.Parked }
+            && (token.Run, token.Reason, token.Failure) == (run.Id, parked.Reason, parked.Failure);
         var isOurs = token is null or { State: TokenState.Free } || token.IsHeldOn(run.Node)
-            || Blame.HasFailedInTrial(token, run.Node);
+            || token.HasFailedInTrial(run.Node);
         // The administrator will probably reboot this node next.
         if (isOurs && !isWritten && Ports.Tokens.Swap(token, parked))
             Ports.Cluster.BumpCibVersion();

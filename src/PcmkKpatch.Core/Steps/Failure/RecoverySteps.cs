@@ -15,6 +15,8 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
         {
             Boot = Ports.Host.BootId,
             IsShutDown = false,
+            StartsSameKernel = false,
+            RollbackRefusedBy = null,
             HealthBaseline = null,
             // The boot has removed the lockspace that the warning was about.
             FenceWarning = null,
@@ -75,7 +77,7 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
     {
         // The new kernel itself may be the cause, and it has started again.
         if (run is { Verdict: Verdict.Unhealthy, Work.Kernel: { } release } && Ports.Kernel.Read().Release == release)
-            return LeaveParked(run with { Reason = $"{run.Reason}; rebooted, but it started {release} again" });
+            return ParkWithSameKernel(run with { Reason = $"{run.Reason}; rebooted, but it started {release} again" });
         return ReturnToService(run with { Reason = $"{run.Reason}; rebooted without the patch" });
     }
 
@@ -104,8 +106,12 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
         var isParked = cause == BootCause.Crash && quarantined is null && run.Phase.IsOutOfService()
             && run.Work.IsRebootRequested && Ports.Kernel.Read().Release == run.Work.Kernel;
         run = run with { Verdict = verdict, Reason = reason };
-        return isParked ? LeaveParked(run) : ReturnToService(run);
+        return isParked ? ParkWithSameKernel(run) : ReturnToService(run);
     }
+
+    // An update need not bring a kernel. Then there is no former one.
+    private static Outcome ParkWithSameKernel(Run run) =>
+        LeaveParked(run with { StartsSameKernel = run.Work.ChangesKernel });
 
     private string DescribeInterruption(Run run, BootCause cause, PatchProbation? quarantined)
     {
@@ -113,6 +119,9 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
         var reason = $"{run.Node} {what} in phase {run.Phase.Word()}";
         if (quarantined is not null)
             reason += $" soon after the load of {quarantined.Patch}, so that patch is quarantined";
+        // An older node takes the first word for the node that has failed.
+        if (run.FailedInTrial is not null)
+            return $"{run.Reason}; then {reason}";
         // What a successful run has reported is not true any more.
         if (run.Reason.Length > 0 && !run.Verdict.IsSuccess())
             reason += $" ({run.Reason})";

@@ -88,7 +88,11 @@ internal sealed class RollbackSteps(RunContext context) : PhaseSteps(context)
 
     private static Outcome WaitOrPark(Run run, Issue issue) => MayPass(issue)
         ? Wait(run, IdlePoll, issue.Why)
-        : LeaveParked(run with { Reason = ParkedAdvice.DescribeRefusedRollback(run.Reason, issue) });
+        : LeaveParked(run with
+        {
+            Reason = $"{run.Reason}; not rebooted, because {issue}",
+            RollbackRefusedBy = issue.Id,
+        });
 
     // Without a DC, it is unknown whether another node is down. Usually, a new one is elected within seconds. And a
     // tool that has failed may answer the next time.

@@ -121,7 +121,7 @@ internal sealed class MembershipSteps(RunContext context) : PhaseSteps(context)
         if (Ports.Updater.IsRepairRequested())
             return Departure.BeginRepair(run);
         if (!Ports.Software.IsBlocked())
-            return LeaveParked(run with { Reason = ParkedAdvice.AfterUpdate + run.Reason });
+            return LeaveParked(run with { Reason = UpdateHasFailed + run.Reason });
         var issue = Catalogue.UpdateIncomplete.With(run.Node, run.Reason);
         var text = NodeState.JoinRemedy(issue.ToString(), issue.Remedy);
         Ports.Software.Explain(text);

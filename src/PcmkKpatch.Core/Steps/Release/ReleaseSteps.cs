@@ -67,7 +67,7 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
         return HasToken(run) ? SteeringSteps.Steer(run) : null;
     }
 
-    private static bool MayChangeToken(Run run, Token? token)
+    private bool MayChangeToken(Run run, Token? token)
     {
         if (token?.IsHeldBy(run.Node, run.Id) == true)
             return true;
@@ -104,21 +104,18 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
         // You started the run by hand, and no rollout is allowed. So there is none to halt, and nothing to resume. A
         // rehearsal is different: the other nodes need no permission for it, so only a halt ends it. And only a halt
         // tells another node that it has failed in its trial.
-        if (run is { HasPrivateToken: true, Rehearsal: null, Verdict: not Verdict.TrialFailed }
+        if (run is { HasPrivateToken: true, Rehearsal: null, FailedInTrial: null }
             && token is not { State: TokenState.Free })
             return null;
+        Token Halt(string reason) => Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, reason, run.UseOfToken()) with
+        {
+            Failure = run.FirstFailure(),
+        };
+
         if (run.FailedDrains >= Run.MostFailedDrains)
-        {
-            var reason = $"{run.Node} was drained {run.FailedDrains} times without loading a patch: {run.Reason}";
-            return Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, reason, run.UseOfToken());
-        }
-
-        if (run.Verdict.Halts())
-        {
-            var reason = run.Rehearsal is null ? run.Reason : $"rehearsal failed: {run.Reason}";
-            return Token.Halted(run.Node, run.Id, run.Boot, Now.Wall, reason, run.UseOfToken());
-        }
-
+            return Halt($"{run.Node} was drained {run.FailedDrains} times without loading a patch: {run.Reason}");
+        if (run.Verdict.Halts() || run.FailedInTrial is not null)
+            return Halt(run.Rehearsal is null ? run.Reason : $"rehearsal failed: {run.Reason}");
         return run.HasPrivateToken ? null : Token.FreeFor(Turns.ChooseNextNode(run));
     }
 
@@ -160,8 +157,10 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
     }
 
     // The run changed the kernel and failed, or a trial has failed, and it could not write that into the token yet.
-    private static bool HasUnreportedFailure(Run run) => run.TokenRelease != TokenRelease.Begun
-        && (run.Verdict == Verdict.TrialFailed || (run.HasReachedKernel && run.Verdict.Halts()));
+    // A run that has waited in service has no token. So if its node has crashed, only "resume" can say that it did.
+    private bool HasUnreportedFailure(Run run) => run.TokenRelease == TokenRelease.Begun
+        ? run is { FailedInTrial: not null, HasHalted: false } && !Ports.Halts.ReadResumed().Contains(run.Id)
+        : run.FailedInTrial is not null || (run.HasReachedKernel && run.Verdict.Halts());
 
     // The next node will try under load what this run has put on its node.
     private bool AwaitsTrial(Run run, bool onlyFirst) => TrialSubject.Of(run.Work) is { } wanted

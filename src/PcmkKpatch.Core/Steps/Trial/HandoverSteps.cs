@@ -92,7 +92,7 @@ internal sealed class HandoverSteps(RunContext context) : PhaseSteps(context)
     }
 
     // The run stays in its phase until its resources are back.
-    private static Outcome End(Run run, Ending end) => AtOnce(run with
+    private static Outcome End(Run run, Ending end) => AtOnce(end.NoteIn(run) with
     {
         Verdict = end.Verdict,
         Reason = end.Reason,

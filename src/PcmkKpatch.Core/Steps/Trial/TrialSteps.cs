@@ -209,7 +209,7 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
     // The changed node quarantines the patch when it is back. But it may never come back (law 7).
     public void QuarantineAfterTrial(Run run)
     {
-        if (run is not { Verdict: Verdict.TrialFailed, Trial: { Subject.Patch: { } name } trial }
+        if (run is not { FailedInTrial: not null, Trial: { Subject.Patch: { } name } trial }
             || run.Policy.Probation == TimeSpan.Zero
             || StopReasons.FindCrashed(run, trial, Ports.Cluster.Read(asksDc: false)) is not { } crashed)
             return;

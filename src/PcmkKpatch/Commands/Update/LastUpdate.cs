@@ -44,7 +44,7 @@ internal sealed record LastUpdate(string Id, PastUpdate Past, IReadOnlyList<stri
             : null;
         // A halt for anything else is not ended by the undo.
         var hasHalted = known.Any(run => run.Summary.Id == token?.Run && run.Summary.Update == id);
-        var failed = parked ?? (hasHalted ? Blame.FindFailedNode(token) : null);
+        var failed = parked ?? (hasHalted ? token?.FailedNode : null);
         return new(id, past, nodes, origin) { Failure = failed is null ? null : new(failed, token!.Run) };
     }
 

@@ -9,6 +9,7 @@ public sealed class AdviceTests
     private const string Clear = "pcmk-kpatch quarantine --clear";
 
     private static readonly DateTimeOffset s_now = Views.Run.Started;
+    private static readonly Failure s_unhealthy = new(Verdict.Unhealthy, "a", Suspect.Patch);
     private static readonly Token s_halted = Token.Halted("a", "r", "b", s_now, "it failed");
     private static readonly Quarantine s_bad = new("a", "b", "kpatch_1_1", "abcd", s_now);
     private static readonly PatchModule s_newer = Views.Module with { Name = "kpatch_1_2", BuildId = "ef01" };
@@ -36,7 +37,7 @@ public sealed class AdviceTests
     [Test]
     public void after_a_failed_trial_you_look_at_the_patched_node()
     {
-        var failed = Token.Halted("a", "r", "b", s_now, $"b became unhealthy{Blame.InTrial}kpatch_1_1");
+        var failed = s_halted with { Failure = new(Verdict.TrialFailed, "b", Suspect.Patch) };
 
         Assert.That((After(Verdict.TrialFailed) with { Token = failed }).HowToContinue(), Does.StartWith("on b, "));
     }
@@ -91,9 +92,9 @@ public sealed class AdviceTests
     public void a_parked_node_is_only_rebooted_if_the_cluster_is_complete_now()
     {
         var offline = Views.Cluster.With("b", node => node with { Online = false });
-        var refused = ParkedAdvice.DescribeRefusedRollback("oops", Catalogue.ClusterMemberOffline.With("b"));
+        var refused = s_unhealthy with { RollbackRefusedBy = Catalogue.ClusterMemberOffline.Id };
 
-        Assert.That(ParkedAdvice.Find(Parked("oops"), offline), Does.Match("^do not reboot a .*: pcs cluster start b"));
+        Assert.That(ParkedAdvice.Find(Parked(), offline), Does.Match("^do not reboot a .*: pcs cluster start b"));
         Assert.That(ParkedAdvice.Find(Parked(refused)), Does.StartWith("do not reboot a").And.Not.Contain("{"));
         Assert.That(ParkedAdvice.Find(Parked(refused), Views.Cluster), Does.StartWith("reboot a"));
     }
@@ -105,25 +106,24 @@ public sealed class AdviceTests
     [TestCase("of-a.later-version", "run on a: pcmk-kpatch check")]
     public void what_has_prevented_a_rollback_is_fixed_before_a_reboot(string id, string step)
     {
-        var reason = ParkedAdvice.DescribeRefusedRollback("oops (W)", new Issue(id, "it is unsafe", "run evil"));
+        var parked = Parked(s_unhealthy with { RollbackRefusedBy = id });
 
         Assert.That(
-            ParkedAdvice.Find(Parked(reason), Views.Cluster),
+            ParkedAdvice.Find(parked, Views.Cluster),
             Does.StartWith("do not reboot a yet").And.Contain(step).And.Not.Contain("evil"));
     }
 
-    [TestCase("unhealthy after the reboot: oops; rebooted, but it started 5.14.0-2 again", true)]
-    [TestCase("a crashed in phase soak. a runs 5.14.0-2 again", true)]
-    [TestCase("unhealthy after the load: oops", false)]
-    public void a_bad_kernel_must_not_start_again(string reason, bool isKernel) =>
-        Assert.That(ParkedAdvice.Find(Parked(reason)).Contains("grubby"), Is.EqualTo(isKernel));
+    [Test]
+    public void a_bad_kernel_must_not_start_again([Values] bool isSame) => Assert.That(
+        ParkedAdvice.Find(Parked(s_unhealthy with { StartsSameKernel = isSame })).Contains("grubby"),
+        Is.EqualTo(isSame));
 
     [Test]
     public void a_pasted_reboot_only_reaches_the_parked_node()
     {
-        Assert.That(ParkedAdvice.Find(Parked("oops"), Views.Cluster), Does.EndWith(": systemctl reboot"));
+        Assert.That(ParkedAdvice.Find(Parked(), Views.Cluster), Does.EndWith(": systemctl reboot"));
         Assert.That(
-            ParkedAdvice.Find(Parked("oops"), Views.Cluster with { LocalNode = "b" }),
+            ParkedAdvice.Find(Parked(), Views.Cluster with { LocalNode = "b" }),
             Does.EndWith(": ssh a systemctl reboot"));
     }
 
@@ -131,15 +131,15 @@ public sealed class AdviceTests
     [TestCase(UpdateKind.Hook, ": pcmk-kpatch update --cancel$")]
     [TestCase(null, "--undo.*: systemctl reboot$")]
     public void a_bad_update_is_stopped_before_anything_else(UpdateKind? requested, string advice) => Assert.That(
-        ParkedAdvice.Find(Parked("db has failed", TokenUse.Update), Views.Cluster, requested), Does.Match(advice));
+        ParkedAdvice.Find(Parked(use: TokenUse.Update), Views.Cluster, requested), Does.Match(advice));
 
     [Test]
     public void a_node_that_still_has_its_services_is_not_rebooted() => Assert.That(
-        ParkedAdvice.Find(Parked(ParkedAdvice.DescribeStay("oops", "db would run nowhere"))),
+        ParkedAdvice.Find(Parked(s_unhealthy with { KeepsServices = true })),
         Does.StartWith("do not reboot a yet"));
 
-    private static Token Parked(string reason, TokenUse use = TokenUse.Run) =>
-        Token.Parked("a", "r", "b", s_now, reason, use);
+    private static Token Parked(Failure? failure = null, TokenUse use = TokenUse.Run) =>
+        Token.Parked("a", "r", "b", s_now, "oops. To do: run evil", use) with { Failure = failure ?? s_unhealthy };
 
     private static RolloutAdvice After(Verdict verdict)
     {

@@ -25,6 +25,9 @@ internal sealed record CibConfiguration
     /// </summary>
     public string? Token { get; init; } = Core.Protocol.Token.Free.Text;
 
+    /// <summary>The text of the last failure that was written with a token.</summary>
+    public string? Failure { get; init; }
+
     /// <summary>Permanent standby.</summary>
     public ImmutableDictionary<string, string> Standby { get; init; } = ImmutableDictionary<string, string>.Empty;
 
@@ -92,8 +95,8 @@ internal sealed class Cib
         get => _configuration;
         set
         {
-            if (_configuration.Token != value.Token)
-                ParsedToken = value.Token is { } text ? Core.Protocol.Token.Parse(text) : NoToken;
+            if (_configuration.Token != value.Token || _configuration.Failure != value.Failure)
+                ParsedToken = value.Token is { } text ? Core.Protocol.Token.Parse(text).With(value.Failure) : NoToken;
             if (_configuration.Rehearsal != value.Rehearsal)
                 ParsedRequest = value.Rehearsal is { } request ? RehearsalRequest.Parse(request) : null;
             _configuration = value;
@@ -141,7 +144,8 @@ internal sealed class Cib
     /// <summary>The ticket belongs to the status, too. Only an administrator grants it again.</summary>
     public bool IsTicketGranted { get; set; }
 
-    public void SetToken(string? text) => Configuration = _configuration with { Token = text };
+    public void SetToken(string? text, string? failure = null) =>
+        Configuration = _configuration with { Token = text, Failure = failure ?? _configuration.Failure };
 
     /// <summary>This is a part of the change that releases the token, so it has no epoch of its own.</summary>
     public void AddToLastChange(StoredHistory history) => _configuration = With(history);

@@ -117,7 +117,7 @@ internal sealed partial class SimCluster
         if (from is null && to is null)
             return true;
         if (node.CibBeforeJoin is { } own)
-            own.SetToken(to?.Text);
+            own.SetToken(to?.Text, to?.Failure?.ToText(to.Run));
         else
             OverwriteToken(node, to);
         return true;
@@ -128,13 +128,13 @@ internal sealed partial class SimCluster
     {
         var partition = PartitionOf(node, "cibadmin");
         _world.Laws.TokenChanges(node, partition, to ?? Cib.NoToken);
-        WriteToken(partition, to?.Text);
+        WriteToken(partition, to?.Text, to?.Failure?.ToText(to.Run));
     }
 
-    public void WriteToken(Partition partition, string? text)
+    public void WriteToken(Partition partition, string? text, string? failure = null)
     {
         _world.Trace.Note(_world.Now, "cib", "token:", text ?? "deleted");
-        Write(partition, cib => cib.SetToken(text));
+        Write(partition, cib => cib.SetToken(text, failure));
     }
 
     /// <summary>A tool on this node changes the CIB. Before the node has joined, that is its own copy.</summary>

@@ -24,7 +24,7 @@ internal sealed class OneNodeAtATime(World world) : Law(world)
         // An administrator overwrote the token, but the parked node is still uncertain. Or it failed in a trial.
         var parksAgain =
             (from.State == TokenState.Free || from == Cib.NoToken || from.IsHeldOn(node.Name)
-                || Blame.HasFailedInTrial(from, node.Name))
+                || from.HasFailedInTrial(node.Name))
             && to.State == TokenState.Parked
             && to.IsHeldBy(node.Name, run ?? "")
             && node.Disk.Journal?.Phase == Phase.Parked;

@@ -25,7 +25,7 @@ public sealed class StatusPageTests
         ["sixteen-nodes"] = () => Rollout(16, i => $"node{i}"),
         ["parked"] = () => Parked(Warning),
         ["parked-unsafe-reboot"] = () => Parked(
-            ParkedAdvice.DescribeRefusedRollback(Warning, Catalogue.RebootClusterDisabled.With("node2"))),
+            $"{Warning}; not rebooted, because {Catalogue.RebootClusterDisabled.With("node2")}"),
         ["quarantine"] = Quarantined,
         ["quarantine-over"] = () => WithQuarantine(Of(Token.Free, Nodes(3, _ => ($"{New}0", "idle")))),
         ["dead-peer"] = DeadPeer,
