@@ -61,6 +61,7 @@ internal sealed class BadChange(World world, Func<SimNode, bool> isOn, string se
         {
             _since.Remove(node);
             Harmed.Add(node);
+            world.Laws.Harmed(node);
             Strike(node);
         }
     }

@@ -176,6 +176,11 @@ internal abstract class Law(World world)
     {
     }
 
+    /// <summary>A bad change harms a service or the kernel there.</summary>
+    public virtual void Harmed(SimNode node)
+    {
+    }
+
     public virtual void Joining(SimNode node)
     {
     }

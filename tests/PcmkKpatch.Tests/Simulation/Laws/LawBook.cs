@@ -19,6 +19,7 @@ internal sealed class LawBook(World world)
         new OneNodeOnly(world),
         new NoLessProtected(world),
         new FailureHalts(world),
+        new BlameIsTrue(world),
         new UnhealthyNodeStaysDrained(world),
         new PatchedIsRead(world),
         new PersistedIsVerified(world),
@@ -87,6 +88,8 @@ internal sealed class LawBook(World world)
 
     public void PermanentChanges(SimNode node, string? to, Writer by) =>
         Each(law => law.PermanentChanges(node, to, by));
+
+    public void Harmed(SimNode node) => Each(law => law.Harmed(node));
 
     public void PoweredOff(SimNode node) => Each(law => law.PoweredOff(node));
 

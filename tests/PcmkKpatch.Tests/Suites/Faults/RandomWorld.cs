@@ -13,11 +13,12 @@ internal static class RandomWorld
     {
         var random = new Random(seed);
         var world = Draw(seed, random, traceKept);
-        var bad = DrawBadPatch(world, new Random(seed * 31));
+        var bad = DrawBadChange(world, new Random(seed * 31));
         // No law may be violated while faults happen.
         world.Run(random.Seconds(5, HasDefaults(seed) ? 1200 : 120));
         // Afterwards, every run must end.
         bad?.End();
+        world.Nodes.ForEach(node => node.HealthCheckFailure = null);
         Chaos.Stop(world);
         Ending.Require(world);
         world.Nodes.ForEach(world.Admin.StandbyOff);
@@ -72,6 +73,8 @@ internal static class RandomWorld
         if (more.Next(4) == 0 && world.Nodes.Count < 32)
             DrawUpdate(world, more);
         DrawServices(world, more);
+        if (world.Policy.HealthCheck is not null)
+            ((Chaos)world.Faults).Add(new("health_check fails", FailHealthCheck));
         return world;
     }
 
@@ -91,10 +94,31 @@ internal static class RandomWorld
     }
 
     // It only harms one service. A crash is left out, because without a probation it would never end.
-    private static BadChange? DrawBadPatch(World world, Random random) => random.Next(4) != 0 ? null : new BadChange(
-        world, node => node.Kernel.HasInForce(SimDisk.Patch(1).Name), ((string[])["db", "vip", "app"])[random.Next(3)],
-        ((Harm[])[Harm.Die, Harm.Hang, Harm.Warn, Harm.Warn])[random.Next(4)],
-        random.Seconds(0, 2 * world.Policy.Soak.TotalSeconds)).Begin();
+    private static BadChange? DrawBadChange(World world, Random random)
+    {
+        var update = world.Admin.Updates.Request?.Id;
+        var hasNewKernel = world.Nodes[0].Disk.Boot.DefaultKernel == SimKernel.NewerRelease;
+        bool IsOn(SimNode node) => (update, hasNewKernel) switch
+        {
+            (not null, _) => node.Packages.Completed?.Id == update,
+            (_, true) => node.Kernel.Running == SimKernel.NewerRelease,
+            _ => node.Kernel.HasInForce(SimDisk.Patch(1).Name),
+        };
+        return random.Next(update is not null || hasNewKernel ? 2 : 4) != 0 ? null : new BadChange(
+            world, IsOn, ((string[])["db", "vip", "app"])[random.Next(3)],
+            ((Harm[])[Harm.Die, Harm.Hang, Harm.Warn, Harm.Warn])[random.Next(4)],
+            random.Seconds(0, 2 * world.Policy.Soak.TotalSeconds)).Begin();
+    }
+
+    // Often for longer than a node waits for it after a crash.
+    private static void FailHealthCheck(World world, PortCall call, Random random)
+    {
+        var node = random.Next(2) == 0 ? call.Node : random.NodeOf(world);
+        node.HealthCheckFailure = "exit code 1";
+        world.After(random.Seconds(1, 180), () => node.HealthCheckFailure = null);
+        if (random.Next(2) == 0)
+            world.After(TimeSpan.Zero, () => node.PowerOff("panic"));
+    }
 
     // An administrator requests an update, and may withdraw it or take it back.
     private static void DrawUpdate(World world, Random random)
@@ -142,7 +166,11 @@ internal static class RandomWorld
             Drain = random.Next(2) == 0 ? DrainMode.Standby : Any<DrainMode>(random),
             Reboot = more.Next(3) == 0 ? KernelReboot.Yes : KernelReboot.No,
         };
-        return HasDefaults(seed) ? Parameters.Defaults : drawn with { Hook = seed % 3 == 0 ? SimHook.Path : null };
+        return HasDefaults(seed) ? Parameters.Defaults : drawn with
+        {
+            Hook = seed % 3 == 0 ? SimHook.Path : null,
+            HealthCheck = seed % 4 == 1 ? "/usr/local/bin/healthy" : null,
+        };
     }
 
     private static void DrawNodes(World world, Random random)
