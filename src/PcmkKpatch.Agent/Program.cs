@@ -6,6 +6,7 @@ internal static class Program
     {
         try
         {
+            ProgramOutputFile.IsUnattended = true;
             // Without a logger factory: creating one takes longer than a whole monitor.
             using var log = new LineLoggerProvider(LineLoggerProvider.ToStandardError);
             return (int)new Agent(log).Execute(args.FirstOrDefault());

@@ -26,7 +26,6 @@ internal sealed class Services
             new LineLoggerProvider(LineLoggerProvider.ToProgress),
         ]);
         var log = loggers.CreateLogger("pcmk-kpatch");
-        ProgramOutputFile.IsWritten = true;
         CibWriter.ReadMembership = () => CibWriter.AskCluster(() => Host.Node);
         // Before the worker publishes its quarantines. If this fails, its first step tries again, and reports why.
         _ = Attempt.Run(() => FirstReleaseFiles.Adopt(Host));

@@ -42,7 +42,7 @@ internal abstract class DatabaseTool(Func<string, string?> parameter)
     protected static long? ToNumber(string? text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    // The failure is published. So it has neither the arguments, nor what the tool has printed (law 17).
+    // The failure is published. So it only has the name: the arguments may have a password (law 17).
     protected static string Run(
         string name, string program, string[] arguments, (string Name, string? Value)[]? environment = null,
         string? input = null)
@@ -59,9 +59,10 @@ internal abstract class DatabaseTool(Func<string, string?> parameter)
             throw new ToolFailedException(name, null, why) { TooSlow = e.TooSlow };
         }
 
+        const string Refused = "it cannot ask with the parameters of the resource";
         return answer.ExitCode == 0
             ? answer.Output
-            : throw new ToolFailedException(name, answer.ExitCode, "it cannot ask with the parameters of the resource");
+            : throw new ToolFailedException(name, answer.ExitCode, answer.LastLine.KeepAfter(Refused, name));
     }
 }
 

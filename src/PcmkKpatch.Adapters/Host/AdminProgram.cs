@@ -25,9 +25,10 @@ internal static class AdminProgram
         var (failure, line) = ProgramCall.Run(path, [], s_deadline, environment, mustEnd);
         if (failure is null)
             return null;
-        _ = ProgramOutputFile.Keep(path, failure, line);
         // The kernel only says "No such file or directory" or "Exec format error".
-        return FindProblem(path, isForShell: false) is { } cause ? $"not run: {cause}" : failure;
+        return FindProblem(path, isForShell: false) is { } cause
+            ? $"not run: {cause}"
+            : line.KeepAfter(failure, Path.GetFileName(path));
     }
 
     /// <summary>Does not throw.</summary>
@@ -36,8 +37,11 @@ internal static class AdminProgram
         if (FindWhyNoHook(call.Program) is { } problem)
             return new($"not run: {problem}");
         var (failure, line) = ProgramCall.Run(call.Program, [call.Argument], limit, call.Variables, mustEnd);
-        return new(ProgramOutputFile.Keep(call.ToString(), failure, line));
+        return new(failure is null ? null : line.KeepAfter(failure, NameOf(call)));
     }
+
+    /// <summary>The short name of a call, for the <see cref="ProgramOutputFile"/>.</summary>
+    public static string NameOf(HookCall call) => $"{Path.GetFileName(call.Program)} {call.Argument}";
 
     /// <summary>Null if this node can and may start it.</summary>
     public static string? FindWhyNoHook(string path) => RootOnly.Problem(path) ?? FindProblem(path, isForShell: false);

@@ -14,7 +14,7 @@ internal static class Notifier
     /// <summary>Starts the program if there is one. Does not throw.</summary>
     /// <returns>Null if it was started, or if there is none.</returns>
     public static NotifyFailure? Send(IHost host, Notice notice) =>
-        ReadProgram(host, notice.Run) is { } program ? Start(program, ProgramOutputFile.AddTo(notice)) : null;
+        ReadProgram(host, notice.Run) is { } program ? Start(program, notice) : null;
 
     /// <summary>The same with a given program.</summary>
     public static NotifyFailure? Start(string program, Notice notice)

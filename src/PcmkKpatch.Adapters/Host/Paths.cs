@@ -42,7 +42,7 @@ internal static class Paths
     /// <summary>Since when this node has its kernel, patches, cluster software and packages.</summary>
     public const string FirstSeen = State + "/first-seen";
 
-    /// <summary>What your programs have printed last. It never leaves this node.</summary>
+    /// <summary>What other programs have printed about their failures. It never leaves this node.</summary>
     public const string Output = State + "/output";
 
     /// <summary>You asked to abort the run.</summary>

@@ -28,7 +28,7 @@ internal sealed class ProgramCall
     /// <summary>Runs it like a <see cref="Tool"/>. Does not throw.</summary>
     /// <param name="mustEnd">Is asked every two seconds. If it returns true, the program is killed.</param>
     /// <returns>How it has failed, or null if it exits with 0 or had to end; and what it has printed last.</returns>
-    public static (string? Failure, string Line) Run(
+    public static (string? Failure, PrintedText Line) Run(
         string path, string[] arguments, TimeSpan limit, IReadOnlyDictionary<string, string>? environment,
         Func<bool>? mustEnd)
     {
@@ -37,11 +37,11 @@ internal sealed class ProgramCall
         {
             Heartbeat.Promise(limit);
             var failure = call.Wait(Tool.Describe(path, arguments, environment), limit, mustEnd);
-            return (failure, call.DescribeOutput());
+            return (failure, new(call.DescribeOutput()));
         }
         catch (Exception e) when (e is ToolFailedException || Tool.IsFailureToRun(e))
         {
-            return ((e as ToolFailedException)?.Reason ?? e.GetBaseException().Message, "");
+            return ((e as ToolFailedException)?.Reason ?? e.GetBaseException().Message, PrintedText.None);
         }
         finally
         {

@@ -182,7 +182,7 @@ internal static class SystemdRun
         string[] arguments = ["--quiet", "--no-block", "--collect", .. unit];
         var answer = Tool.TryRun("systemd-run", arguments, deadline ?? s_deadline);
         // "Unit … was already loaded or has a fragment file": another start was faster.
-        if (answer.ExitCode != 0 && !answer.Errors.Contains("already", StringComparison.Ordinal))
+        if (answer.ExitCode != 0 && !answer.Errors.Contains("already"))
             throw Tool.Failed("systemd-run", arguments, answer);
     }
 }

@@ -228,7 +228,7 @@ internal static class HostReader
         {
             "yes" => true,
             "no" => false,
-            var other => throw new ToolFailedException("timedatectl", 0, $"unexpected NTPSynchronized={other}"),
+            var other => throw Tool.Unexpected("timedatectl", $"NTPSynchronized={other}"),
         };
     }
 

@@ -8,13 +8,13 @@ namespace PcmkKpatch.Host;
 /// <summary>What a tool answered.</summary>
 /// <param name="ExitCode">Its exit code.</param>
 /// <param name="Bytes">
-/// Its standard output. The CIB of a large cluster is read from here, and never becomes a string.
+/// Its standard output: data to parse, and not for messages. The CIB of a large cluster never becomes a string.
 /// </param>
 /// <param name="Errors">Its standard error.</param>
-internal sealed record ToolAnswer(int ExitCode, ArraySegment<byte> Bytes, string Errors)
+internal sealed record ToolAnswer(int ExitCode, ArraySegment<byte> Bytes, PrintedText Errors)
 {
     public ToolAnswer(int exitCode, string output, string errors)
-        : this(exitCode, Encoding.UTF8.GetBytes(output), errors)
+        : this(exitCode, Encoding.UTF8.GetBytes(output), new PrintedText(errors))
     {
     }
 
@@ -22,7 +22,15 @@ internal sealed record ToolAnswer(int ExitCode, ArraySegment<byte> Bytes, string
     public string Output => Encoding.UTF8.GetString(Bytes);
 
     /// <summary>The last line that it printed, if possible an error: enough for a message.</summary>
-    public string LastLine => PrintedText.FindLastLine(string.IsNullOrWhiteSpace(Errors) ? Output : Errors);
+    public PrintedText LastLine => Message.LastLine;
+
+    /// <summary>Its standard error, or its standard output if that is all it has printed.</summary>
+    public PrintedText Message => Errors.IsEmpty ? new(Output) : Errors;
+
+    /// <summary>It has printed these words, on either stream.</summary>
+    public bool Says(string words) => Errors.Contains(words) || Output.Contains(words, StringComparison.Ordinal);
+
+    public override string ToString() => $"exit code {ExitCode}";
 
     /// <summary>Reads its standard output as a stream.</summary>
     public TextReader OpenOutput() =>
@@ -61,11 +69,12 @@ internal static class Tool
     }
 
     /// <summary>The exception for an answer that means failure.</summary>
-    public static ToolFailedException Failed(string name, IReadOnlyList<string> arguments, ToolAnswer answer)
-    {
-        var why = answer.LastLine.Length > 0 ? answer.LastLine : "no error message";
-        return new ToolFailedException(CommandLine(name, arguments), answer.ExitCode, why);
-    }
+    public static ToolFailedException Failed(string name, IReadOnlyList<string> arguments, ToolAnswer answer) =>
+        new(CommandLine(name, arguments), answer.ExitCode, answer.LastLine.KeepError(Path.GetFileName(name)));
+
+    /// <summary>The exception for an answer that cannot be understood.</summary>
+    public static ToolFailedException Unexpected(string name, string output, int? exitCode = 0) =>
+        new(name, exitCode, new PrintedText(output).KeepAfter("its answer is not understood", name));
 
     /// <summary>The environment that every tool gets, with these variables added.</summary>
     public static IReadOnlyDictionary<string, string> EnvironmentWith(IReadOnlyDictionary<string, string>? more) =>
@@ -96,7 +105,7 @@ internal static class Tool
             var exitCode = running.Await().ExitCode;
             if (DescribeSignal(exitCode) is { } signal)
                 throw Failure(exitCode, signal);
-            return new ToolAnswer(exitCode, Content(output), Encoding.UTF8.GetString(Content(errors)));
+            return new ToolAnswer(exitCode, Content(output), new PrintedText(Encoding.UTF8.GetString(Content(errors))));
         }
         catch (OperationCanceledException) when (output.Length + errors.Length >= MostOutput)
         {

@@ -18,7 +18,7 @@ internal sealed class ToolDialog : IDisposable
     private readonly Channel<string> _answers = Channel.CreateUnbounded<string>();
     private readonly CancellationTokenSource _kill = new();
     private readonly Task<CommandResult> _running;
-    private volatile string _lastError = "no error message";
+    private volatile PrintedText _lastError = PrintedText.None;
 
     /// <param name="title">Its name in messages.</param>
     /// <param name="name">The program.</param>
@@ -29,7 +29,7 @@ internal sealed class ToolDialog : IDisposable
         _title = title;
         var command = Tool.Describe(name, arguments).WithStandardInputPipe(PipeSource.Create(WriteQuestions))
             .WithStandardOutputPipe(PipeTarget.ToDelegate(line => _answers.Writer.TryWrite(line), Encoding.UTF8))
-            .WithStandardErrorPipe(PipeTarget.ToDelegate(line => _lastError = line, Encoding.UTF8));
+            .WithStandardErrorPipe(PipeTarget.ToDelegate(line => _lastError = new(line), Encoding.UTF8));
         try
         {
             _running = command.ExecuteAsync(_kill.Token).Task;
@@ -50,11 +50,7 @@ internal sealed class ToolDialog : IDisposable
         if (_answers.Reader.TryRead(out var answer))
             return answer;
         if (!isLate)
-        {
-            var error = Addresses.KeepHosts(_lastError);
-            throw new ToolFailedException(_title, null, $"it ended without an answer: {error}");
-        }
-
+            throw new ToolFailedException(_title, null, _lastError.KeepAfter("it ended without an answer", _title));
         _kill.Cancel();
         throw new ToolFailedException(_title, null, Tool.NoAnswer(deadline)) { TooSlow = true };
     }

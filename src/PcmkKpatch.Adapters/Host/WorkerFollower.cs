@@ -62,7 +62,8 @@ internal static class WorkerFollower
                 from = 0;
             file.Seek(from, SeekOrigin.Begin);
             using var reader = new StreamReader(file);
-            to.Write(reader.ReadToEnd());
+            if (reader.ReadToEnd() is { Length: > 0 } lines)
+                to.Write(ProgramOutputFile.ShowByHand(lines));
             to.Flush();
             return file.Position;
         }

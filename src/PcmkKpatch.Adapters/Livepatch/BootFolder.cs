@@ -64,7 +64,7 @@ internal sealed class BootFolder : IBootStore
             return state == "enabled";
         // Before systemd 253, only the error message says that there is no such unit. Without the unit's name, it can
         // also mean that systemd's socket is missing.
-        return answer.Errors.Contains($"{Service}: No such file or directory", StringComparison.Ordinal)
+        return answer.Errors.Contains($"{Service}: No such file or directory")
             ? false
             : throw Tool.Failed("systemctl", arguments, answer);
     }

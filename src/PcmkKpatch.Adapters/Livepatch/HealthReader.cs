@@ -103,22 +103,23 @@ internal sealed class HealthReader : IHealth
             var delay = values.GetValueOrDefault(key.Replace(".timestamp", ".delay", StringComparison.Ordinal));
             if (!ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var at)
                 || !double.TryParse(delay, NumberStyles.Float, CultureInfo.InvariantCulture, out var milliseconds))
-                throw new ToolFailedException(Name, 0, $"it printed an unexpected {key}: {answer.LastLine}");
+                throw Tool.Unexpected(Name, $"{key} = {value}, with the delay {delay}");
             pauses.Add((at, TimeSpan.FromMilliseconds(milliseconds)));
         }
 
         return pauses;
     }
 
-    private static bool HasNoPauses(ToolAnswer answer, bool mayBeStopped) =>
-        answer.ExitCode == 1 && answer.LastLine switch
-        {
-            "" => true,
-            // Nobody listens on corosync's socket.
-            "Failed to initialize the cmap API. Error CS_ERR_LIBRARY" => mayBeStopped,
-            // corosync 2 has neither this list nor the option that reads it (SLES 15).
-            var error => error.EndsWith("invalid option -- 'm'", StringComparison.Ordinal),
-        };
+    private static bool HasNoPauses(ToolAnswer answer, bool mayBeStopped)
+    {
+        // Nobody listens on corosync's socket.
+        const string Stopped = "Failed to initialize the cmap API. Error CS_ERR_LIBRARY";
+        // corosync 2 has neither this list nor the option that reads it (SLES 15).
+        const string TooOld = "invalid option -- 'm'";
+        var error = answer.LastLine;
+        return answer.ExitCode == 1
+            && (error.IsEmpty || error.Contains(TooOld) || (mayBeStopped && error.Contains(Stopped)));
+    }
 }
 
 /// <summary>What the kernel logged.</summary>

@@ -18,7 +18,6 @@ internal static class KpatchUtility
     private static readonly TimeSpan s_loadDeadline = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_versionDeadline = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_betweenLooks = TimeSpan.FromSeconds(2);
-    private const int LongestError = 400;
 
     // It reads the module's name with readelf and awk. Without them it uses an empty name, and its error is misleading.
     private static readonly string[] s_needed = ["kpatch", "readelf", "awk"];
@@ -71,27 +70,21 @@ internal static class KpatchUtility
         // "module … did not complete its transition, unloading...", and at the end "error: failed to load module …
         // (transition stalled)". If the way back stalled too: "transition stalled for …". Ignore "has stalled!", which
         // it prints after 15 s of any transition.
-        const string NotCompleted = "did not complete its transition";
-        var isStalled = answer.Output.Contains(NotCompleted, StringComparison.Ordinal)
-            || answer.Errors.Contains(NotCompleted, StringComparison.Ordinal)
-            || answer.Errors.Contains("transition stalled", StringComparison.Ordinal);
-        return new LoadAnswer($"kpatch: {ErrorOf(answer)}", isStalled);
+        var isStalled = answer.Says("did not complete its transition")
+            || answer.Errors.Contains("transition stalled");
+        var error = answer.Errors.Edit(LeaveOutNoise) is { IsEmpty: false } reasons ? reasons : answer.LastLine;
+        return new LoadAnswer($"kpatch: {error.Keep("kpatch") ?? "exit code 1, and no error message"}", isStalled);
     }
 
     // insmod's reason comes before the utility's own last line, and is repeated for each try.
-    private static string ErrorOf(ToolAnswer answer)
+    private static string LeaveOutNoise(string errors)
     {
         const string Prefix = "kpatch: ";
-        var lines = answer.Errors.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+        var lines = errors.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .Select(line => line.StartsWith(Prefix, StringComparison.Ordinal) ? line[Prefix.Length..] : line)
             .Where(line => !s_noise.Contains(line))
             .Distinct();
-        var error = string.Join("; ", lines);
-        if (error.Length == 0)
-            error = answer.LastLine;
-        if (error.Length == 0)
-            return "exit code 1, and no error message";
-        return error.Length > LongestError ? error[..LongestError] + " …" : error;
+        return string.Join("; ", lines);
     }
 }
 
@@ -108,9 +101,8 @@ internal static class Kmod
             var answer = Tool.TryRun("insmod", [path], s_deadline);
             if (answer.ExitCode == 0)
                 return new LoadAnswer("");
-            var error = answer.LastLine;
-            var hasName = error.StartsWith("insmod", StringComparison.Ordinal);
-            return new LoadAnswer(hasName ? error : $"insmod: {error}");
+            var error = answer.LastLine.Edit(line => line.Replace("insmod: ", "", StringComparison.Ordinal));
+            return new LoadAnswer($"insmod: {error.KeepError("insmod")}");
         }
         catch (ToolFailedException e)
         {

@@ -79,7 +79,7 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
             if (!File.Exists(file) && Ask(DnfView.WithoutExclusions, dnf => Download(dnf, id)) is { } refusal)
                 return refusal.Why;
             var transaction = Ask(DnfView.Files, dnf => dnf.Resolve(new ResolveQuestion { Files = [file] }));
-            if (transaction.Problem is { } why)
+            if (transaction.DescribeProblem() is { } why)
                 return why;
             if (transaction.DescribeOthers(id.Name) is { } others)
                 return $"it would no longer be installed alone: {others}";
@@ -181,7 +181,7 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         if (Dnf.FindWhyReadOnly() is { } readOnly)
             return answer with { Issue = Catalogue.PatchTransaction.With(package, readOnly) };
         var transaction = dnf.Resolve(new ResolveQuestion { Install = [package.Package] });
-        if (transaction.Problem is { } why)
+        if (transaction.DescribeProblem() is { } why)
             return answer with { Issue = Catalogue.PatchTransaction.With(package, why) };
         if (transaction.DescribeOthers(package.Name) is { } others)
             return answer with { Issue = Catalogue.PatchNotAlone.With(package, others) };

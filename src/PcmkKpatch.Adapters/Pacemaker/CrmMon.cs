@@ -54,10 +54,10 @@ internal sealed record CrmMon
         var answer = Tool.TryRun(Name, arguments);
         if (answer.ExitCode == 0)
             return Parse(answer.OpenOutput(), Bans.LeaveOut);
-        var failure = Tool.Failed(Name, arguments, XmlText.WithErrors(answer));
-        throw answer.ExitCode == Disconnected || failure.Reason.Contains(NotAvailable, StringComparison.Ordinal)
+        answer = XmlText.WithErrors(answer);
+        throw answer.ExitCode == Disconnected || answer.LastLine.Contains(NotAvailable)
             ? NotRunning(Name)
-            : failure;
+            : Tool.Failed(Name, arguments, answer);
     }
 
     /// <summary>The exception for a tool that cannot reach the cluster.</summary>
@@ -327,7 +327,7 @@ internal static class CrmNode
         {
             (0, "1") => true,
             (0 or NoQuorum, "0") => false,
-            (0, var other) => throw new ToolFailedException(Name, 0, $"it said \"{other}\" instead of 0 or 1"),
+            (0, var other) => throw Tool.Unexpected(Name, other),
             _ => throw Tool.Failed(Name, arguments, answer),
         };
     }

@@ -101,7 +101,7 @@ internal static partial class XmlText
     public static ToolAnswer WithErrors(ToolAnswer answer)
     {
         var errors = ErrorElement().Matches(answer.Output).Select(match => match.Groups[1].Value);
-        return answer with { Errors = string.Join('\n', errors.Prepend(answer.Errors)) };
+        return answer with { Errors = answer.Errors.Edit(printed => string.Join('\n', errors.Prepend(printed))) };
     }
 
     private static ToolFailedException Without(string tool, string element, string what) =>
@@ -116,7 +116,9 @@ internal static partial class XmlText
         }
         catch (XmlException e)
         {
-            throw new ToolFailedException(tool, null, $"its output does not parse: {e.Message}");
+            // The parser quotes what it has read.
+            var why = new PrintedText(e.Message).KeepAfter("its output does not parse", Path.GetFileName(tool));
+            throw new ToolFailedException(tool, null, why);
         }
     }
 

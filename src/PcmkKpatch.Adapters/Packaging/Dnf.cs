@@ -64,14 +64,13 @@ internal static class Dnf
 
     private static string FindReason(ToolAnswer answer)
     {
-        var text = string.IsNullOrWhiteSpace(answer.Errors) ? answer.Output : answer.Errors;
-        if (answer.ExitCode == Locked && text.Split(" already locked by ") is [_, var rest]
-            && int.TryParse(rest.Split('\n')[0], out var process))
+        var message = answer.Message;
+        if (answer.ExitCode == Locked && message.FindNumberAfter(" already locked by ") is { } process)
             return DescribeLock(process);
-        if (text.Contains("can't create transaction lock", StringComparison.Ordinal))
+        if (message.Contains("can't create transaction lock"))
             return "another program is changing the rpm database";
         // The notes before dnf's own "Error" are about other things.
-        var reason = DnfSession.InOneLine(text[Math.Max(0, text.IndexOf("Error:", StringComparison.Ordinal))..]);
-        return reason.Length > 0 ? reason : "no error message";
+        return message.Edit(all => all[Math.Max(0, all.IndexOf("Error:", StringComparison.Ordinal))..])
+            .KeepError("dnf");
     }
 }

@@ -67,7 +67,7 @@ internal sealed record DownloadQuestion(IReadOnlyList<InstalledPackage> Packages
 /// <summary>What comes instead of an answer. The script ends after it.</summary>
 /// <param name="Error">dnf's message.</param>
 /// <param name="LockedBy">The process that holds one of dnf's locks.</param>
-internal sealed record DnfFailure(string Error, int? LockedBy);
+internal sealed record DnfFailure(PrintedText Error, int? LockedBy);
 
 /// <summary>A package in a repository, or an installed one.</summary>
 /// <param name="Id">Its name, version and architecture.</param>
@@ -138,12 +138,12 @@ internal sealed record DnfArrival(InstalledPackage Id, long Bytes, bool IsInstal
 
 /// <param name="Id">The newest version, which is not installed.</param>
 /// <param name="Reason">The solver's words. Null if an exclusion or a version lock hides it.</param>
-internal sealed record DnfSkip(InstalledPackage Id, string? Reason);
+internal sealed record DnfSkip(InstalledPackage Id, PrintedText? Reason);
 
 /// <param name="Id">The package.</param>
 /// <param name="Name">Its file in the folder of the question.</param>
 /// <param name="Distrust">What is wrong with its signature. Empty if nothing is.</param>
-internal sealed record DnfFile(InstalledPackage Id, string Name, string Distrust);
+internal sealed record DnfFile(InstalledPackage Id, string Name, PrintedText Distrust);
 
 internal sealed record DnfFiles(IReadOnlyList<DnfFile> Files);
 

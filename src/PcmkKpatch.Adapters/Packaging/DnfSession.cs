@@ -28,10 +28,12 @@ internal enum DnfView
 /// </summary>
 internal sealed class DnfSession : IDisposable
 {
+    /// <summary>The reason of its failure if a view of the cache has nothing to show.</summary>
+    public const string NoMetadata = "it has no metadata of a repository, as after dnf clean";
+
     private const string Script = "ask-dnf.py";
     private const string CacheOnly = "--cacheonly";
     private const int MostTries = 20;
-    private const int LongestReason = 450;
 
     private readonly ScratchFolder _scratch;
     private readonly string[] _command;
@@ -83,11 +85,7 @@ internal sealed class DnfSession : IDisposable
             : null;
     }
 
-    public DnfTransaction Resolve(ResolveQuestion question)
-    {
-        var transaction = Ask(question, DnfJson.Default.DnfTransaction);
-        return transaction with { Problem = transaction.Problem is { } problem ? InOneLine(problem) : null };
-    }
+    public DnfTransaction Resolve(ResolveQuestion question) => Ask(question, DnfJson.Default.DnfTransaction);
 
     /// <summary>rpm's own test of what was resolved last, which includes the room on each file system.</summary>
     /// <exception cref="ToolFailedException">It has failed.</exception>
@@ -108,8 +106,8 @@ internal sealed class DnfSession : IDisposable
         {
             var question = new DownloadQuestion([.. places.Keys], unfinished.FullName);
             var files = Ask(question, DnfJson.Default.DnfFiles, deadline).Files;
-            if (files.FirstOrDefault(file => file.Distrust.Length > 0) is { } bad)
-                return $"GPG check FAILED: {InOneLine(bad.Distrust)}";
+            if (files.FirstOrDefault(file => !file.Distrust.IsEmpty) is { } bad)
+                return bad.Distrust.KeepAfter($"the GPG check of {bad.Id.Name} has failed", "dnf");
             // After a power cut, a file in its place must be complete.
             Tool.Run("sync", ["--file-system", folder], deadline);
             foreach (var file in files)
@@ -126,12 +124,6 @@ internal sealed class DnfSession : IDisposable
     {
         _dialog.Dispose();
         _scratch.Dispose();
-    }
-
-    public static string InOneLine(string message)
-    {
-        var words = message.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        return PlainText.Clean(Addresses.KeepHosts(string.Join(' ', words)), LongestReason);
     }
 
     /// <summary>Only this Python has dnf's modules: on RHEL 8, it is not python3.</summary>
@@ -160,8 +152,10 @@ internal sealed class DnfSession : IDisposable
             if (!answer.StartsWith("{\"error\"", StringComparison.Ordinal))
                 return answer;
             var failure = Parse(answer, DnfJson.Default.DnfFailure);
+            if (failure.Error.Contains("but no cache"))
+                throw new ToolFailedException("dnf", null, NoMetadata);
             if (failure.LockedBy is not { } process)
-                throw new ToolFailedException("dnf", null, InOneLine(failure.Error));
+                throw new ToolFailedException("dnf", null, failure.Error.KeepError("dnf"));
             // A process that has ended has no command line.
             var holder = Fact.Try(() => File.ReadAllText($"/proc/{process}/cmdline")).OrNull()?.Split('\0');
             if (tries == MostTries || (holder is [{ Length: > 0 }, ..] && !holder.Contains(CacheOnly)))
@@ -179,7 +173,7 @@ internal sealed class DnfSession : IDisposable
         }
         catch (JsonException e)
         {
-            throw new ToolFailedException("dnf", null, $"its answer cannot be read: {e.Message}");
+            throw Tool.Unexpected("dnf", e.Message, exitCode: null);
         }
     }
 }

@@ -7,8 +7,11 @@ namespace PcmkKpatch.Packaging;
 /// <param name="Problem">Why it is impossible, in dnf's words. Null if it is possible.</param>
 internal sealed record DnfTransaction(
     IReadOnlyList<DnfArrival> Arriving, IReadOnlyList<InstalledPackage> Leaving, IReadOnlyList<DnfSkip> Skipped,
-    string? Problem = null)
+    PrintedText? Problem = null)
 {
+    /// <summary>Why it is impossible, for a reason. Null if it is possible.</summary>
+    public string? DescribeProblem() => Problem?.KeepError("dnf");
+
     /// <summary>Each package that changes, sorted by name.</summary>
     public IReadOnlyList<PackageChange> ListChanges()
     {
@@ -35,7 +38,7 @@ internal sealed record DnfTransaction(
     public string? FindObstacle() => ListChanges().FirstOrDefault(change =>
         change is { From: { } from, To: { } to } && RpmVersion.Order.Compare(from, to) > 0) is { } older
         ? $"an update never does this: downgrading {older.Describe()}"
-        : Problem;
+        : DescribeProblem();
 
     /// <summary>What would happen to other packages, for messages. Null if only this one would change.</summary>
     public string? DescribeOthers(string package)

@@ -18,7 +18,8 @@ internal sealed record PackageId(string Name, string Epoch, string Version, stri
         var text = $"{package.Name}-{package.Version}.{package.Architecture}";
         return InstalledPackage.IsName(text)
             ? Parse(text)
-            : throw new ToolFailedException("dnf", null, $"invalid package name: {PlainText.Clean(text, 100)}");
+            : throw new ToolFailedException(
+                "dnf", null, new PrintedText(text).KeepAfter("invalid package name", "dnf"));
     }
 
     /// <summary>Parses the text of a package.</summary>

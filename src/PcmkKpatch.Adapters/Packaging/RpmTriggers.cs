@@ -44,6 +44,6 @@ internal static class RpmTriggers
             ["PCMK_KPATCH_LINE"] = Probe,
         };
         return Tool.Find("kpatch") is null
-            || Tool.TryRun("kpatch", ["install"], s_deadline, environment).LastLine == $"pcmk-kpatch: {Probe}";
+            || Tool.TryRun("kpatch", ["install"], s_deadline, environment).LastLine.Contains($"pcmk-kpatch: {Probe}");
     }
 }

@@ -42,7 +42,7 @@ internal static class BootMounts
         string[] arguments = ["--fstab", "--raw", "--noheadings", "--output", "SOURCE,TARGET,FSTYPE,OPTIONS"];
         var answer = Tool.TryRun("findmnt", arguments);
         // It exits with 1 if the file has no entry, and with 0 if it has skipped a line.
-        if (answer.ExitCode > 1 || answer.Errors.Length > 0)
+        if (answer.ExitCode > 1 || !answer.Errors.IsEmpty)
             throw Tool.Failed("findmnt", ["--fstab"], answer);
         return
         [

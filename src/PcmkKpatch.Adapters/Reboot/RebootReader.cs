@@ -4,8 +4,6 @@ namespace PcmkKpatch.Reboot;
 internal static class RebootReader
 {
     private const string NotRead = "it was not read";
-    private const string NoMetadata = "it has no metadata of a repository, as after dnf clean";
-
     // A self-check has five minutes, and must also publish its results if dnf hangs.
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(45);
 
@@ -16,24 +14,17 @@ internal static class RebootReader
     {
         if (Tool.Find("dnf") is null || !PackageList.IsFromRpm(release))
             return null;
-        try
-        {
-            using var dnf = new DnfSession(DnfView.Cached, s_deadline);
-            var kernels = dnf.ListKernels(release);
-            var isEmpty = kernels.Offers is { Kernels: [] } or { Patches: [] } && kernels.Unavailable.Count > 0;
-            if (isEmpty)
-                throw new ToolFailedException("dnf", null, NoMetadata);
-            askMore?.Invoke(dnf);
-            return kernels;
-        }
-        catch (ToolFailedException e) when (e.Reason.Contains("but no cache", StringComparison.Ordinal))
-        {
-            throw new ToolFailedException("dnf", null, NoMetadata);
-        }
+        using var dnf = new DnfSession(DnfView.Cached, s_deadline);
+        var kernels = dnf.ListKernels(release);
+        if (kernels.Offers is { Kernels: [] } or { Patches: [] } && kernels.Unavailable.Count > 0)
+            throw new ToolFailedException("dnf", null, DnfSession.NoMetadata);
+        askMore?.Invoke(dnf);
+        return kernels;
     }
 
     /// <summary>True if that has failed for that reason only because dnf has no metadata.</summary>
-    public static bool IsCacheEmpty(string? reason) => reason?.EndsWith(NoMetadata, StringComparison.Ordinal) == true;
+    public static bool IsCacheEmpty(string? reason) =>
+        reason?.EndsWith(DnfSession.NoMetadata, StringComparison.Ordinal) == true;
 
     /// <param name="running">The running kernel.</param>
     /// <param name="offers">dnf's metadata.</param>

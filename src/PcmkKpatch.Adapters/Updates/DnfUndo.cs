@@ -30,7 +30,7 @@ internal sealed class DnfUndo(DnfSession dnf, string node, bool isWhole)
     public UpdatePreview Preview(UndoList list, string kernel)
     {
         var found = list.Wanted.Count == 0 ? new DnfTransaction([], [], []) : Resolve(list);
-        if (found.Problem is { } problem)
+        if (found.DescribeProblem() is { } problem)
             throw new UpdateRefusedException(Catalogue.UndoConflict.With(node, problem));
         var needed = list.Wanted.Except(found.ListChanges())
             .Select(back => UndoList.Skip(back, "a package that stays needs it"));

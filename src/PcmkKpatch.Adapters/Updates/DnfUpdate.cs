@@ -87,7 +87,8 @@ internal sealed class DnfUpdate
 
         RequirePossible(found);
         var ofDnf = found.Skipped.ExceptBy(question.Hide, skip => skip.Id).Select(skip => new SkippedPackage(
-            skip.Id.Name, skip.Id.Version, DnfSession.InOneLine(skip.Reason ?? $"{DnfKernels.Held} it")));
+            skip.Id.Name, skip.Id.Version,
+            skip.Reason?.KeepAfter("dnf cannot install it", $"dnf:{skip.Id.Name}") ?? $"{DnfKernels.Held} it"));
         List<SkippedPackage> skipped = [.. ofDnf, .. leftOut, .. FindDoubts(found, question)];
         return new(found, [.. skipped.Distinct().OrderBy(skip => skip.Name, StringComparer.Ordinal)], kernel);
     }

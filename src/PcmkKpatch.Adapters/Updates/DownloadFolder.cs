@@ -52,7 +52,7 @@ internal static class DownloadFolder
             Files = [.. prepared.ListArriving().Select(PathOf)],
             Remove = prepared.IsUndo ? prepared.ListRemoved() : [],
         });
-        if ((prepared.IsUndo ? found.Problem : found.FindObstacle()) is { } problem)
+        if ((prepared.IsUndo ? found.DescribeProblem() : found.FindObstacle()) is { } problem)
             throw new ToolFailedException("the test of the transaction", null, problem);
         dnf.Test();
         var changes = found.ListChanges();

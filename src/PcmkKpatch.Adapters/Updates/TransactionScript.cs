@@ -9,6 +9,7 @@ namespace PcmkKpatch.Updates;
 internal static class TransactionScript
 {
     private const int MostErrors = 3;
+    private const int MostLines = 100;
     private const int LongestLine = 4096;
 
     /// <summary>The scriptlets of a live patch would have it loaded at the next boot, without a probation.</summary>
@@ -97,28 +98,41 @@ internal static class TransactionScript
             throw new ToolFailedException(log, null, unknown);
         if (errors.Count == 0 && code == 0)
             return new(TransactionState.Ended);
-        var printed = string.Join("; ", errors);
-        var why = hook is null && errors.Count > 0 ? printed : $"exit code {code}";
-        if (hook is not null)
-            _ = ProgramOutputFile.Keep(hook.ToString(), why, printed);
-        return new(TransactionState.Ended, $"{why} (see {log})");
+        var scriptlets = errors.FindAll(IsOfScriptlet);
+        var why = scriptlets.Count == 0 || (hook is not null && code != 0)
+            ? $"exit code {code}"
+            : DescribeScriptlets(scriptlets);
+        var lines = PlainText.Clean(string.Join("; ", errors.Take(MostErrors)), 400);
+        var printed = errors.Count == 0 ? PrintedText.None : new($"{lines} (see {log})");
+        return new(TransactionState.Ended, printed.KeepAfter(why, hook is null ? "update" : AdminProgram.NameOf(hook)));
     }
 
     // If a scriptlet fails after its package was installed, dnf and rpm exit with 0.
     private static List<string> FindErrors(string log, int exitCode)
     {
-        static bool IsOfScriptlet(string line) => line.Contains("scriptlet failed", StringComparison.Ordinal)
-            || (line.StartsWith("Error in ", StringComparison.Ordinal)
-                && line.Contains(" scriptlet in rpm package ", StringComparison.Ordinal));
         bool IsError(string line) => IsOfScriptlet(line)
             || (exitCode != 0 && line.StartsWith("error", StringComparison.OrdinalIgnoreCase));
-        var errors = ReadLines(log).Where(IsError)
-            .Select(line => PlainText.Clean(Addresses.KeepHosts(line), 200)).Take(MostErrors).ToList();
-        if (errors.Count > 0 || exitCode == 0)
-            return errors;
-        return ReadLines(log).LastOrDefault(line => line.Length > 0) is { } last
-            ? [$"exit code {exitCode}: {PlainText.Clean(Addresses.KeepHosts(last), 200)}"]
-            : [];
+        List<string> errors = [.. ReadLines(log).Where(IsError).Take(MostLines)];
+        return errors.Count > 0 || exitCode == 0
+            ? errors
+            : [.. ReadLines(log).Where(line => line.Length > 0).TakeLast(1)];
+    }
+
+    private static bool IsOfScriptlet(string line) => line.Contains("scriptlet failed", StringComparison.Ordinal)
+        || (line.StartsWith("Error in ", StringComparison.Ordinal)
+            && line.Contains(" scriptlet in rpm package ", StringComparison.Ordinal));
+
+    // A scriptlet can print such a line itself. So the names come from rpm's database, and not from the log.
+    private static string DescribeScriptlets(List<string> lines)
+    {
+        // dnf says "… in rpm package app", and rpm says "%post(app-2-1.x86_64) scriptlet failed".
+        var words = lines.SelectMany(line => line.Split(' ', '(', ')').Skip(1)
+            .Select(word => string.Join('-', word.Split('-').SkipLast(2))).Append(line.Split(' ')[^1]));
+        var installed = Fact.Try(Rpm.ReadInstalled).OrNull() ?? [];
+        var names = installed.Select(package => package.Name).Intersect(words).Order(StringComparer.Ordinal).ToList();
+        return names.Count == 0
+            ? "a scriptlet has failed"
+            : $"a scriptlet of {string.Join(", ", names.Take(MostErrors))} has failed";
     }
 
     // A hook may print a line without end, so only the end of a long one is kept.

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace PcmkKpatch.Core;
 
 /// <summary>
-/// The addresses in a message of dnf. Its messages become reasons, which other nodes read. But the user, the path and
-/// the query of a repository or a proxy may all be credentials (law 17).
+/// The addresses in a tool's message. The user, the path and the query of a repository or a proxy may all be
+/// credentials. Even root does not see them, because cron and Ansible pass on what a command prints.
 /// </summary>
 public static partial class Addresses
 {

@@ -45,7 +45,15 @@ internal sealed class Subcommand : Command
         bool IsForAll(ParseResult parsed) => OptionForAll is { } option && IsGiven(parsed.CommandResult, option);
         SetAction(parsed => NeedsRoot && !Posix.IsRoot && !IsForAll(parsed)
             ? Terminal.Refuse($"only root can do this. Type: sudo pcmk-kpatch {Typed(parsed).AsWords()}")
-            : run(parsed));
+            : Execute(parsed));
+
+        int Execute(ParseResult parsed)
+        {
+            // systemd sets this variable for a unit that prints into the journal (systemd.exec(5)).
+            var isLogged = Console.IsErrorRedirected && Environment.GetEnvironmentVariable("JOURNAL_STREAM") is { };
+            ProgramOutputFile.IsUnattended = group == CommandGroup.Internal || isLogged;
+            return run(parsed);
+        }
     }
 
     public CommandGroup Group { get; }

@@ -12,17 +12,12 @@ internal static class Terminal
     /// <summary>A node can have many resources. All of them are in the JSON.</summary>
     public const int LongestLine = 4000;
 
-    public static void Print(string line) => Console.Out.WriteLine(PlainText.Clean(line, LongestLine));
+    public static void Print(string line) => Console.Out.WriteLine(Show(line));
 
-    /// <summary>Prints what those of your programs have printed on this node that the issues name.</summary>
-    public static void PrintOutput(IEnumerable<Issue> issues, int indent)
-    {
-        foreach (var line in ProgramOutputFile.Explain(issues.Select(issue => issue.Why)))
-            TerminalText.WriteWrapped(Console.Out, "Output", line, indent);
-    }
+    public static void Warn(string line) => Console.Error.WriteLine($"pcmk-kpatch: {Show(line)}");
 
-    public static void Warn(string line) =>
-        Console.Error.WriteLine($"pcmk-kpatch: {PlainText.Clean(line, LongestLine)}");
+    /// <summary>The line as root sees it: with what other programs have printed on this node (law 17).</summary>
+    public static string Show(string line) => PlainText.Clean(ProgramOutputFile.Show(line), LongestLine);
 
     /// <summary>Says why the command does nothing. Returns its exit code.</summary>
     public static int Refuse(string why)
@@ -76,8 +71,10 @@ internal static class TerminalText
     {
         if (sentence is null)
             return;
-        var (clean, room) = (PlainText.Clean(sentence, Terminal.LongestLine), Width - indent);
         var hasCommands = head.Trim() is "To do" or "Type";
+        // What another program has printed never becomes a part of what you paste.
+        var clean = hasCommands ? PlainText.Clean(sentence, Terminal.LongestLine) : Terminal.Show(sentence);
+        var room = Width - indent;
         foreach (var line in hasCommands ? StepText.Wrap(clean, room) : PlainText.Wrap(clean, room))
         {
             text.Write($"{head.PadRight(indent)}{line}\n");

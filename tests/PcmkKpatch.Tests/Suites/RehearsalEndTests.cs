@@ -156,7 +156,7 @@ public sealed class RehearsalEndTests
 
     [TestCase(Phase.Verify, "/check: disk full", true)]
     [TestCase(Phase.Confirm, "/check: disk full", true)]
-    [TestCase(Phase.Gate, "/check: disk full (health.check)", false)]
+    [TestCase(Phase.Gate, "/check: disk full: see /check in nodea:output (health.check)", false)]
     public void the_health_check_is_asked_as_in_a_real_run(Phase phase, string why, bool halts)
     {
         var story = RequestedOnA(new WorldOptions { Policy = Timing.Policy with { HealthCheck = "/check" } });

@@ -65,7 +65,7 @@ public sealed class RehearsalTests
         story.Until(() => story.A.Disk.HasRehearsed(First), "it is refused");
 
         Assert.That(Ended(story.A).Verdict, Is.EqualTo(Verdict.Refused));
-        Assert.That(Ended(story.A).Reason, Does.Contain("the backup is running (gate.command)"));
+        Assert.That(Ended(story.A).Reason, Does.Match(@"backup is running: .* \(gate.command\)"));
         Assert.That(story.Token.State, Is.EqualTo(TokenState.Free));
     }
 

@@ -58,6 +58,20 @@ internal sealed class HookProgramTests
         Assert.That(answer, Is.EqualTo(((string?)null, "waiting")));
     }
 
+    [TestCase(0, null)]
+    [TestCase(3, "exit code 3: drained hunter2")]
+    public void only_root_sees_what_it_has_printed(int code, string? shown) => MountNamespace.Run(
+        () =>
+        {
+            Shell.WriteProgram("/opt/hook", $"echo $1 hunter2; exit {code}");
+
+            var failure = AdminProgram.RunHook(CallOf("/opt/hook"), s_long, null).Failure;
+
+            Assert.That(failure ?? "", Does.Not.Contain("hunter2"));
+            Assert.That(failure.Shown, Is.EqualTo(shown));
+        },
+        "/opt");
+
     [Test]
     public void one_that_others_can_change_is_not_run() => Assert.That(
         AdminProgram.RunHook(CallOf("/tmp/hook"), s_long, null).Failure, Does.StartWith("not run: "));
@@ -74,12 +88,11 @@ internal sealed class HookProgramTests
 
         Tool.TryRun("sh", ["-c", TransactionScript.Text(updates, "run-0", commands)]);
 
-        var expected = error is null ? null : $"{error} (see {updates.LogOf("run-0")})";
+        var shown = $"{error}: drained it's a $(task) (see {updates.LogOf("run-0")})";
         var result = TransactionScript.ReadResult(updates, "run-0", CallOf(folder.At("my hook")));
-        Assert.That(result, Is.EqualTo(new Transaction(TransactionState.Ended, expected)));
-        Assert.That(
-            ProgramOutputFile.Explain($"{folder.At("my hook")} drained").SingleOrDefault(),
-            error is null ? Is.Null : Does.EndWith("drained it's a $(task)"));
+        Assert.That(result.State, Is.EqualTo(TransactionState.Ended));
+        Assert.That(result.Error ?? "", Does.Not.Contain("task"));
+        Assert.That(result.Error.Shown, Is.EqualTo(error is null ? null : shown));
     }
 
     private static HookCall CallOf(string path) =>
@@ -87,14 +100,14 @@ internal sealed class HookProgramTests
 
     private static (string? Failure, string Line) Call(string script, TimeSpan limit, Func<bool>? mustEnd)
     {
-        HookAnswer? answer = null;
+        (string? Failure, PrintedText Line) answer = (null, PrintedText.None);
         MountNamespace.Run(
             () =>
             {
                 Shell.WriteProgram("/opt/hook", script);
-                answer = AdminProgram.RunHook(CallOf("/opt/hook"), limit, mustEnd);
+                answer = ProgramCall.Run("/opt/hook", ["drained"], limit, CallOf("/opt/hook").Variables, mustEnd);
             },
             "/opt");
-        return (answer!.Failure, ProgramOutputFile.Explain("/opt/hook drained").Single().Split("printed: ")[1]);
+        return (answer.Failure, answer.Line.Shown);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class ToolTests
     public void the_answer_has_the_exit_code_and_both_outputs()
     {
         var answer = Sh("echo out; echo err >&2; exit 7");
-        Assert.That((answer.ExitCode, answer.Output, answer.Errors), Is.EqualTo((7, "out\n", "err\n")));
+        Assert.That((answer.ExitCode, answer.Output, answer.Errors.Shown), Is.EqualTo((7, "out\n", "err")));
         Assert.That(Tool.Run("true", []), Is.Empty);
     }
 
@@ -38,7 +38,7 @@ internal sealed class ToolTests
     {
         var failure = Assert.Throws<ToolFailedException>(
             () => Tool.Run("sh", ["-c", "echo noise; echo first >&2; echo '  the reason  ' >&2; echo >&2; exit 3"]))!;
-        Assert.That((failure.ExitCode, failure.Reason), Is.EqualTo((3, "the reason")));
+        Assert.That((failure.ExitCode, failure.Reason.Shown), Is.EqualTo((3, "the reason")));
         Assert.That(failure.Command, Does.StartWith("sh -c "));
         Assert.That(
             Assert.Throws<ToolFailedException>(() => Tool.Run("sh", ["-c", "echo to standard output; exit 3"]))!.Reason,
@@ -211,7 +211,8 @@ internal sealed class ToolTests
     public void megabytes_of_output_are_complete_and_do_not_block_the_other_stream() =>
         Assert.That(
             Sh("head -c 3000000 /dev/zero | tr '\\0' e >&2; head -c 3000000 /dev/zero | tr '\\0' o")
-                is { ExitCode: 0, Output.Length: 3000000, Errors.Length: 3000000 });
+                is { ExitCode: 0, Output.Length: 3000000 } answer
+                && answer.Errors.Edit(all => $"{all.Length}").Shown == "3000000");
 
     [Test]
     public void binary_output_is_no_failure() =>

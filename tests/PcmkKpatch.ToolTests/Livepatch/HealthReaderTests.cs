@@ -85,8 +85,7 @@ public sealed class HealthReaderTests
         var file = Path.Combine(folder.Path, "check");
         Shell.WriteProgram(file, script);
         var failure = new HealthReader().RunCheck(file, mustEnd);
-        Assert.That(failure, Is.Null.Or.Match("^(exit code|killed by signal) [0-9]+$"));
-        var output = ProgramOutputFile.Explain(file).SingleOrDefault()?.Split(" printed: ")[1];
-        return output is null ? failure : $"{failure}: {output}";
+        Assert.That(failure, Is.Null.Or.Match("^(exit code|killed by signal) [0-9]+(: .message [0-9]+ of check,.*)?$"));
+        return failure.Shown;
     }
 }

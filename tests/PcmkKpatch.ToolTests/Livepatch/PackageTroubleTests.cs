@@ -58,7 +58,7 @@ internal sealed class PackageTroubleTests
         try
         {
             Assert.That(node.Packages.Find(Rpms.Kernel), Is.TypeOf<PatchChoice.None>());
-            Assert.That(Packages.Problem(Rpms.Kernel), Does.Contain("locked by sleep"));
+            Assert.That(Packages.Problem(Rpms.Kernel).Shown, Does.Contain("locked by sleep"));
         }
         finally
         {
@@ -79,7 +79,7 @@ internal sealed class PackageTroubleTests
         node.LoseRepository();
         node.Uptime += TimeSpan.FromMinutes(11);
         Assert.That(node.Packages.Find(Rpms.Kernel), Is.EqualTo(choice));
-        Assert.That(Packages.Problem(Rpms.Kernel), Does.Contain("patches"));
+        Assert.That(Packages.Problem(Rpms.Kernel).Shown, Does.Contain("patches"));
         Assert.That(node.Packages.Install(Rpms.NameOf(Ten)), Is.Null);
     });
 
@@ -91,7 +91,7 @@ internal sealed class PackageTroubleTests
         node.LoseFile(Ten);
         node.Uptime += TimeSpan.FromMinutes(11);
         Assert.That(node.Packages.Find(Rpms.Kernel), Is.EqualTo(nine));
-        Assert.That(Packages.Problem(Rpms.Kernel), Does.Contain("Cannot download"));
+        Assert.That(Packages.Problem(Rpms.Kernel).Shown, Does.Contain("Cannot download"));
         node.LoseRepository();
         Assert.That(node.Packages.Install(Rpms.NameOf(Nine)), Is.Null);
     });
@@ -136,7 +136,7 @@ internal sealed class PackageTroubleTests
         node.LoseRepository();
         // The installed patch is still there.
         Assert.That(((PatchChoice.Found)node.Packages.Find(Rpms.Kernel)).Module.Path, Is.EqualTo(Rpms.PathOf(9)));
-        Assert.That(Packages.Problem(Rpms.Kernel), Does.Contain("patches"));
+        Assert.That(Packages.Problem(Rpms.Kernel).Shown, Does.Contain("patches"));
     });
 
     [Test]

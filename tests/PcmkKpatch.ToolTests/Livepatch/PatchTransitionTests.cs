@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using PcmkKpatch.ToolTests.Support;
 
 namespace PcmkKpatch.ToolTests.Livepatch;
 
@@ -224,11 +225,12 @@ internal sealed class PatchTransitionTests : IDisposable
         int exitCode, string output, string errors, bool accepted, bool stalled, string words)
     {
         var answer = KpatchUtility.Check(new ToolAnswer(exitCode, output, errors));
-        Assert.That((answer.Words.Length == 0, answer.Stalled, answer.Words), Is.EqualTo((accepted, stalled, words)));
+        Assert.That(
+            (answer.Words.Length == 0, answer.Stalled, answer.Words.Shown), Is.EqualTo((accepted, stalled, words)));
     }
 
     [Test]
     public void a_long_error_is_cut() =>
         Assert.That(
-            KpatchUtility.Check(new ToolAnswer(1, "", new string('x', 100_000))).Words, Has.Length.LessThan(500));
+            KpatchUtility.Check(new ToolAnswer(1, "", new string('x', 100_000))).Words.Shown, Has.Length.LessThan(500));
 }

@@ -17,7 +17,7 @@ internal sealed class TransactionTests
     {
         node.LoseFile(New[1]);
 
-        Assert.That(Prepare().Problem, Does.Contain("lib-2-1"));
+        Assert.That(Prepare().Problem.Shown, Does.Contain("lib-2-1"));
     });
 
     [Test]
@@ -38,7 +38,7 @@ internal sealed class TransactionTests
             Directory.CreateDirectory(folder);
             Must("mount", "-t", "tmpfs", "-o", "size=1m,mode=700", "tmpfs", folder);
 
-            Assert.That(Prepare().Problem, Does.Contain(words));
+            Assert.That(Prepare().Problem.Shown, Does.Contain(words));
         });
 
     [Test]
@@ -50,7 +50,7 @@ internal sealed class TransactionTests
         File.WriteAllBytes(files[1], File.ReadAllBytes(files[1])[..^10]);
 
         node.Offer(Rpms.Program("app", 3), New[1]);
-        Assert.That(Check(prepared)?.Why, Does.Contain("app-2-1"));
+        Assert.That(Check(prepared)?.Why.Shown, Does.Contain("app-2-1"));
 
         node.Offer([Rpms.Program("app", 3), .. New]);
         Assert.That(Check(prepared), Is.Null);
@@ -76,6 +76,22 @@ internal sealed class TransactionTests
         Assert.That(Install(prepared).Error, Does.Contain("scriptlet").And.Contain("app"));
         Assert.That(Verify(prepared).Missing, Has.Count.EqualTo(missing));
     });
+
+    // Law 17. With the failure of lib, dnf ends with an error.
+    [TestCase("error: login with hunter2", "lib.pre-fails")]
+    [TestCase("Error in POSTIN scriptlet in rpm package hunter2", "nothing")]
+    public void what_a_scriptlet_prints_is_not_in_the_reason(string line, string order) => Run(
+        [Rpms.Program("app", 2, inPost: $"echo {line} >&2; exit 1"), New[1]],
+        _ =>
+        {
+            var prepared = Prepare();
+            Order(order);
+
+            var reason = Install(prepared).Error!;
+
+            Assert.That(reason, Does.Contain("scriptlet").And.Contain("app").And.Not.Contain("hunter2"));
+            Assert.That(ProgramOutputFile.Show(reason), Does.Contain("Error in ").And.Contain(".log"));
+        });
 
     [Test]
     public void a_repair_completes_a_transaction_that_was_killed() => Run(

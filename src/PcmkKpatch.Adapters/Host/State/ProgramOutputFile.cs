@@ -1,38 +1,56 @@
 namespace PcmkKpatch.Host;
 
-/// <summary>The file of the <see cref="ProgramOutputs"/>. If it is not written, only this process remembers.</summary>
+/// <summary>The <see cref="ProgramOutputs"/> of this node, and those of this process.</summary>
 internal static class ProgramOutputFile
 {
     private static readonly Lock s_changing = new();
-    private static Dictionary<string, string>? s_notWritten;
+    private static IReadOnlyList<string> s_ofProcess = [];
 
-    /// <summary>Only the worker writes the file, because "plan" and "check" change nothing.</summary>
-    public static bool IsWritten { get; set; }
+    /// <summary>
+    /// This process prints into a log, or publishes its reasons. So it writes the file, and shows nothing. A command
+    /// that you type writes nothing, because "plan" and "check" change nothing.
+    /// </summary>
+    public static bool IsUnattended { get; set; }
 
-    private static ProgramOutputs Outputs => new(Read, Write);
+    private static ProgramOutputs OfNode => new($"{Environment.MachineName}:{Paths.Output}", Read, Write);
 
-    /// <inheritdoc cref="ProgramOutputs.Keep"/>
-    public static string? Keep(string call, string? failure, string line)
+    private static ProgramOutputs OfProcess => new(file: null, () => s_ofProcess, lines => s_ofProcess = lines);
+
+    /// <summary>What a reason may say instead of the text: where root finds it. Null if there is no text.</summary>
+    public static string? Keep(this PrintedText printed, string program)
     {
         lock (s_changing)
-            return Outputs.Keep(call, failure, line, DateTimeOffset.UtcNow);
+            return (IsUnattended ? OfNode : OfProcess).Keep(program, printed, DateTimeOffset.UtcNow);
     }
 
-    /// <summary>What the programs have printed on this node that these texts name.</summary>
-    public static IEnumerable<string> Explain(params IEnumerable<string?> texts) =>
-        Outputs.Explain(string.Join('\n', texts), ReadLast);
+    /// <summary>The same for a failure that has no other words.</summary>
+    public static string KeepError(this PrintedText printed, string program) =>
+        printed.Keep(program) ?? "no error message";
+
+    /// <summary>The same behind our own words.</summary>
+    public static string KeepAfter(this PrintedText printed, string failure, string program) =>
+        printed.Keep(program) is { } reference ? $"{failure}: {reference}" : failure;
+
+    /// <inheritdoc cref="ProgramOutputs.Show"/>
+    public static string Show(string message) => IsUnattended ? message : OfProcess.Show(OfNode.Show(message));
+
+    /// <summary>The same in any process, because root has called it by hand.</summary>
+    public static string ShowByHand(string message) => OfNode.Show(message);
+
+    /// <summary>What the programs have printed on this node that these messages refer to.</summary>
+    public static IEnumerable<string> Explain(params IEnumerable<string?> messages)
+    {
+        var all = string.Join('\n', messages);
+        return IsUnattended ? [] : OfNode.Explain(all).Concat(OfProcess.Explain(all));
+    }
 
     /// <summary>The same, and for the reason of the last run that has ended here.</summary>
-    public static IEnumerable<string> ExplainWithLastRun(params IEnumerable<string?> texts) =>
-        Read().Count == 0 ? [] : Explain([.. texts, ReadLast()?.Reason]);
+    public static IEnumerable<string> ExplainWithLastRun(params IEnumerable<string?> messages) =>
+        Explain([.. messages, Read().Length == 0 ? null : Fact.Try(JournalFile.OfThisNode.ReadLast).OrNull()?.Reason]);
 
-    /// <inheritdoc cref="ProgramOutputs.AddTo"/>
-    public static Notice AddTo(Notice notice) => Outputs.AddTo(notice, ReadLast);
+    private static string[] Read() =>
+        File.Exists(Paths.Output) ? Fact.Try(() => Files.ReadSmall(Paths.Output)).OrNull()?.Split('\n') ?? [] : [];
 
-    private static Run? ReadLast() => Fact.Try(() => JournalFile.OfThisNode.ReadLast()!).OrNull();
-
-    private static Dictionary<string, string> Read() => new(s_notWritten ?? Files.ReadPairs(Paths.Output));
-
-    private static void Write(Dictionary<string, string> lines) =>
-        s_notWritten = IsWritten && Attempt.Run(() => Files.WritePairs(Paths.Output, lines)) is null ? null : lines;
+    private static void Write(IReadOnlyList<string> lines) =>
+        _ = Attempt.Run(() => Files.Write(Paths.Output, string.Concat(lines.Select(line => $"{line}\n"))));
 }

@@ -42,7 +42,7 @@ internal static class CibWriter
     {
         var answer = TryRun("crm_resource", arguments);
         // If it could not do that, its exit code may still be 0: refresh_resource() in tools/crm_resource.c.
-        var isFailed = (answer.Output + answer.Errors).Contains("unable to clean", StringComparison.OrdinalIgnoreCase);
+        var isFailed = answer.Says("Unable to clean") || answer.Says("unable to clean");
         if (isFailed || answer.ExitCode != 0)
             throw Tool.Failed("crm_resource", arguments, answer);
         // The controller answers before it sets the property: notify_deleted() in daemons/controld/controld_execd.c. So

@@ -86,7 +86,7 @@ internal sealed class SimulatedCluster(
         {
             // 2.0 prints the text as output, later releases as an error.
             var answer = Tool.TryRun(Name, arguments, deadline);
-            if (answer.ExitCode != 0 && !(answer.Output + answer.Errors).Contains(Unfinished, StringComparison.Ordinal))
+            if (answer.ExitCode != 0 && !answer.Says(Unfinished))
                 throw Tool.Failed(Name, arguments, answer);
             return true;
         }

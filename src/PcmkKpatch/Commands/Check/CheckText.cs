@@ -24,11 +24,7 @@ internal sealed class CheckText(bool all)
         Console.Out.Write(text);
     }
 
-    public void Print(CheckReport report)
-    {
-        Console.Out.Write(Of(report));
-        Terminal.PrintOutput(report.Findings, Indent);
-    }
+    public void Print(CheckReport report) => Console.Out.Write(Of(report));
 
     /// <summary>The result and its findings. After a wait, the new findings come first, and the result last.</summary>
     public string Of(CheckReport report)

@@ -56,8 +56,6 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
             Terminal.PrintJson(report, CommandJson.Default.PlanReport);
         else
             PlanText.PrintForecast(report);
-        if (!json)
-            Terminal.PrintOutput(report.FindAll(GateLevel.Refuse).Select(finding => finding.Issue), indent: 9);
         if (report.LocalNode is null)
             return Exit.NotDone;
         return report.Outcome == PlanReport.IsRefused ? Exit.ActionRequired : Exit.NothingToDo;

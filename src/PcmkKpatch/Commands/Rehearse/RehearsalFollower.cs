@@ -77,7 +77,7 @@ internal sealed class RehearsalFollower(
             return;
         _shown[node] = what;
         var seconds = (ThisHost.Now().Uptime - _began).TotalSeconds;
-        progress.WriteLine(PlainText.Clean($"{seconds,5:0} s  {node}  {what}", Terminal.LongestLine));
+        progress.WriteLine(Terminal.Show($"{seconds,5:0} s  {node}  {what}"));
         progress.Flush();
     }
 

@@ -115,7 +115,7 @@ internal sealed class RehearseCommand(ICluster cluster, ITokenStore tokens, Func
 
     private void Announce(IReadOnlyList<string> nodes, PlanReport planned, TextWriter progress)
     {
-        void Say(string line) => progress.WriteLine(PlainText.Clean(line, Terminal.LongestLine));
+        void Say(string line) => progress.WriteLine(Terminal.Show(line));
         var isDrained = planned.Nodes.Any(node => node.NotPatched is null && node.DrainedBy != DrainMode.None);
         var effect = DescribeEffect(planned.Interruptions);
         Say(isDrained

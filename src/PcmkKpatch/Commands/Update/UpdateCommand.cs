@@ -30,8 +30,7 @@ internal sealed record UpdateWish(UpdateKind Kind)
         && request.At == ReadTime(request.Since, out var error) && error is null;
 
     /// <summary>Says how far it is. With --json, the standard output only has the result.</summary>
-    public void Say(string line) =>
-        (AsJson ? Console.Error : Console.Out).WriteLine(PlainText.Clean(line, Terminal.LongestLine));
+    public void Say(string line) => (AsJson ? Console.Error : Console.Out).WriteLine(Terminal.Show(line));
 }
 
 /// <summary>pcmk-kpatch update: its options, and the withdrawal of a request.</summary>

@@ -168,7 +168,7 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
     NotifyFailure? INotifier.Send(Notice notice)
     {
         if (NotifyFailure is null)
-            Notices.Add(node.Hook.Programs.Outputs.AddTo(notice, () => node.Disk.Last));
+            Notices.Add(notice);
         return NotifyFailure;
     }
 

@@ -67,9 +67,7 @@ internal sealed partial class SimPorts : IUpdates, IUpdater, IClusterSoftware
     Transaction IUpdater.ReadTransaction(string attempt, HookCall? hook)
     {
         var transaction = Call("Updater.ReadTransaction", () => Packages.Read(attempt));
-        return hook is null || transaction.Error is null
-            ? transaction
-            : transaction with { Error = node.Hook.Programs.End(hook.ToString(), transaction.Error) };
+        return transaction with { Error = node.Hook.Programs.End(hook?.ToString() ?? "update", transaction.Error) };
     }
 
     bool IUpdater.NeedsRepair(string id) => Packages.Unrepaired.Contains(id);

@@ -338,6 +338,8 @@ internal sealed partial class SimPorts(World world, SimNode node)
         }
     }
 
+    private string Printed(string port, string failure) => node.Hook.Programs.End(port, failure);
+
     private void Call(string port, Action effect) => Call(port, () =>
     {
         effect();
@@ -360,7 +362,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
             case Fault.CrashBefore:
                 throw new WorkerKilledException();
             case Fault.FailBefore:
-                throw new ToolFailedException(port, null, "simulated: failed, nothing done");
+                throw new ToolFailedException(port, null, Printed(port, "simulated: failed, nothing done"));
             case Fault.PowerOffBefore:
                 node.PowerOff("power cut");
                 throw new NodePoweredOffException();
@@ -369,7 +371,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
         if (node.FailingTool is { } tool
             && port.StartsWith(tool.Ports, StringComparison.Ordinal)
             && world.Now < tool.Until)
-            throw new ToolFailedException(port, 1, "simulated: it fails each time");
+            throw new ToolFailedException(port, 1, Printed(port, "simulated: it fails each time"));
         world.Laws.CheckWorld();
         var answer = effect();
         world.Laws.CheckWorld();
@@ -379,7 +381,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
             case Fault.CrashAfter:
                 throw new WorkerKilledException();
             case Fault.FailAfter:
-                throw new ToolFailedException(port, null, "simulated: failed, though done");
+                throw new ToolFailedException(port, null, Printed(port, "simulated: failed, though done"));
             case Fault.PowerOffAfter:
                 node.PowerOff("power cut");
                 throw new NodePoweredOffException();

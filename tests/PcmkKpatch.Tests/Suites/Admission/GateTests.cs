@@ -238,7 +238,7 @@ public sealed class GateTests
 
         story.UntilFirstRunEnded();
         story.ExpectEnd(Verdict.Refused, TokenState.Free);
-        Assert.That(story.A.Disk.Last!.Reason, Does.Contain("the backup is running (gate.command)"));
+        Assert.That(story.A.Disk.Last!.Reason, Does.Match(@"backup is running: .* \(gate.command\)"));
 
         story.A.GateCommandFailure = null;
         story.World.Faults = new NoFaults();

@@ -1,16 +1,18 @@
+using System.Text;
+using System.Text.Json;
 using NUnit.Framework;
 using PcmkKpatch.Tests.Simulation;
 using PcmkKpatch.Tests.Simulation.Laws;
 
 namespace PcmkKpatch.Tests.Suites;
 
-/// <summary>Law 17: what your programs print goes into your notice, and nowhere else.</summary>
+/// <summary>Law 17: what other programs print is only shown to root on their node.</summary>
 public sealed class ProgramOutputTests
 {
     private const string Program = "/usr/local/sbin/ask";
 
     [Test]
-    public void only_the_notice_of_its_own_node_has_the_output(
+    public void a_notice_says_where_the_output_is_and_only_its_own_node_shows_it(
         [Values("gate", "health", "hook")] string failing, [Values(2, 3)] int nodes)
     {
         var policy = Timing.Policy with { GateCommand = Program, HealthCheck = Program + "-too", Hook = SimHook.Path };
@@ -20,12 +22,15 @@ public sealed class ProgramOutputTests
         if (failing == "health")
             story.AtPhase(story.A, Phase.Soak, _ => story.A.HealthCheckFailure = "exit code 7");
         (story.A.Hook.Troubled, story.A.Hook.Failure) = (Phase.Drained, failing == "hook" ? "exit code 7" : null);
+        static bool HasSecret(SimNode on, Notice notice) =>
+            on.Hook.Programs.Outputs.Show(notice.Why).Contains(SimPrograms.Secret, StringComparison.Ordinal);
 
-        story.Until(() => story.A.Worker.Notices.Exists(HasSecret), "you are notified");
+        story.Until(() => story.A.Worker.Notices.Exists(notice => HasSecret(story.A, notice)), "you are notified");
         story.World.Run(TimeSpan.FromMinutes(1));
 
-        Assert.That(story.A.Worker.Notices.Find(HasSecret)!.Why, Does.Contain("exit code 7"));
-        Assert.That(story.B.Worker.Notices.Where(HasSecret), Is.Empty);
+        var sent = story.A.Worker.Notices.Find(notice => HasSecret(story.A, notice))!;
+        Assert.That(sent.Why, Does.Contain("exit code 7").And.Not.Contain(SimPrograms.Secret));
+        Assert.That(HasSecret(story.B, sent), Is.False);
         Assert.That(story.A.Worker.Messages, Has.None.Contains(SimPrograms.Secret));
     }
 
@@ -41,18 +46,45 @@ public sealed class ProgramOutputTests
     }
 
     [Test]
-    public void output_is_only_shown_beside_its_own_failure()
+    public void it_does_not_turn_into_its_content()
     {
-        Dictionary<string, string> file = [];
-        var outputs = new ProgramOutputs(() => file, lines => file = lines);
-        var last = Story.PatchingA().UntilEnded().A.Disk.Last!;
-        outputs.Keep("/old", "exit code 1", "a", last.Started.AddSeconds(-2));
-        outputs.Keep("/silent", "exit code 1", "", last.Started);
-        outputs.Keep("/other", "exit code 1", "b", last.Started);
-        outputs.Keep("/hook drained", "exit code 1", "c\nd", last.Started);
+        var printed = new PrintedText("hunter2");
+        using var json = new MemoryStream();
+        using (var writer = new Utf8JsonWriter(json))
+            new PrintedTextConverter().Write(writer, printed, new());
 
+        string[] texts = [$"{printed}", "why: " + printed.LastLine, Encoding.UTF8.GetString(json.ToArray())];
+
+        Assert.That(texts, Has.None.Contains("hunter2"));
+        Assert.That(typeof(PrintedText).GetProperties().Where(one => one.PropertyType == typeof(string)), Is.Empty);
+    }
+
+    [Test]
+    public void a_reference_stays_the_same_and_shows_the_newest_text_of_its_own_node()
+    {
+        IReadOnlyList<string> file = ["/hook%20drained 2026-01-01T00:00:00Z as 0.3.0 wrote it"];
+        var outputs = new ProgramOutputs("a:/output", () => file, lines => file = lines);
+        outputs.Keep("other", new("b"), DateTimeOffset.UnixEpoch);
+
+        var references = Enumerable.Range(0, 9)
+            .Select(time => outputs.Keep("hook drained", new($"c\n{time}"), DateTimeOffset.UnixEpoch)).ToList();
+
+        Assert.That(references, Has.All.EqualTo("see hook drained in a:/output"));
+        Assert.That(outputs.Keep("silent", new(" \n"), DateTimeOffset.UnixEpoch), Is.Null);
+        Assert.That(outputs.Show($"failed: {references[0]}"), Is.EqualTo("failed: c 8"));
         Assert.That(
-            outputs.Explain("/old /silent /hook drained", () => last), Is.EqualTo(["/hook drained printed: c?d"]));
+            outputs.Explain($"{references[0]}; see other in b:/output"), Is.EqualTo(["hook drained printed: c 8"]));
+        Assert.That(file, Has.Count.EqualTo(6));
+    }
+
+    [Test]
+    public void a_command_that_you_type_shows_each_text_in_its_own_place()
+    {
+        IReadOnlyList<string> memory = [];
+        var outputs = new ProgramOutputs(file: null, () => memory, lines => memory = lines);
+        string? Keep(string text) => outputs.Keep("dnf", new(text), DateTimeOffset.UnixEpoch);
+
+        Assert.That(outputs.Show($"{Keep("a")} {Keep("b")} {Keep("a")}"), Is.EqualTo("a b a"));
     }
 
     [TestCase("for https://me:pw@a.test:8443/key/repomd.xml?x=y [no]", "for https://a.test:8443/... [no]")]
@@ -63,6 +95,4 @@ public sealed class ProgramOutputTests
     [TestCase("file:///mnt/repo: a-1:2.x86_64 from @System", "file:///mnt/repo: a-1:2.x86_64 from @System")]
     public void of_an_address_only_the_host_is_kept(string message, string expected) =>
         Assert.That(Addresses.KeepHosts(message), Is.EqualTo(expected));
-
-    private static bool HasSecret(Notice notice) => notice.Why.Contains(SimPrograms.Secret, StringComparison.Ordinal);
 }

@@ -230,7 +230,7 @@ public sealed class RolloutNoticeTests
 
         var notice = story.A.Worker.Notices.Single();
         Assert.That(notice.Event, Is.EqualTo(Event.RunPostponed));
-        Assert.That(notice.Why, Does.Contain("(health.check); see pcmk-kpatch rehearse --follow [/check printed: "));
+        Assert.That(notice.Why, Does.EndWith("in nodea:output (health.check); see pcmk-kpatch rehearse --follow"));
     }
 
     [Test]

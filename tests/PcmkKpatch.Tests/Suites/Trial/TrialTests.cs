@@ -82,7 +82,7 @@ public sealed partial class TrialTests
         story.UntilEnded();
 
         ExpectEndOfB(story, Verdict.TrialFailed, TokenState.Parked);
-        Assert.That(story.B.Disk.Last!.Reason, Does.EndWith("the database is slow"));
+        Assert.That(story.B.Disk.Last!.Reason, Does.Contain("the database is slow"));
     }
 
     [Test]

@@ -62,7 +62,8 @@ public sealed class HookTests
 
         story.UntilEnded().ExpectEnd(Verdict.HookFailed, TokenState.Halted);
 
-        Assert.That(story.A.Worker.Notices[^1].Why, Does.Contain(SimPrograms.Secret));
+        var shown = story.A.Hook.Programs.Outputs.Show(story.A.Worker.Notices[^1].Why);
+        Assert.That(shown, Does.Contain(SimPrograms.Secret));
     }
 
     [Test]

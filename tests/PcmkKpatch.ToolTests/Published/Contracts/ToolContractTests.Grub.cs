@@ -32,7 +32,7 @@ internal sealed partial class ToolContractTests
         const string Error = "The param /boot/vmlinuz-5.14.0-1 is incorrect";
         const string Answer = $"[ $1 != --default-kernel ] || exec echo /boot/vmlinuz-{Old}";
         Shell.WriteProgram("/usr/sbin/grubby", $"{Answer}; echo '{Error}' >&2; exit 1");
-        Assert.That(new BootLoader().SetDefault("5.14.0-1"), Does.Contain(Error));
+        Assert.That(new BootLoader().SetDefault("5.14.0-1").Shown, Does.Contain(Error));
     });
 
     // grubby answers with the saved entry in all these cases.
@@ -90,7 +90,7 @@ internal sealed partial class ToolContractTests
     public void a_failure_to_change_grubs_environment_is_reported(string error) => OnRhel("xfs", () =>
     {
         Shell.WriteProgram("/usr/sbin/grub2-editenv", $"[ $2 = set ] || exit 0; {GrubError(error).Script}");
-        Assert.That(new BootLoader().TryOnce(New, Old), Does.Contain(error));
+        Assert.That(new BootLoader().TryOnce(New, Old).Shown, Does.Contain(error));
         Assert.That(new BootLoader().SetDefault(Old), Does.Contain(error));
     });
 
@@ -98,7 +98,7 @@ internal sealed partial class ToolContractTests
     public void a_kernel_is_not_tried_once_if_grub_may_be_unable_to_clear_the_entry() => OnRhel("xfs", () =>
     {
         Install("grub2-probe", GrubError("cannot find a GRUB drive for /dev/vda1.  Check your device.map"));
-        Assert.That(new BootLoader().TryOnce(New, Old), Does.Contain("cannot find a GRUB drive"));
+        Assert.That(new BootLoader().TryOnce(New, Old).Shown, Does.Contain("cannot find a GRUB drive"));
         Assert.That(File.ReadAllText("/boot/grub2/grubenv"), Is.Empty);
     });
 

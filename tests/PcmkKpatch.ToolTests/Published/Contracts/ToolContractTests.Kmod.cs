@@ -1,3 +1,5 @@
+using PcmkKpatch.ToolTests.Support;
+
 namespace PcmkKpatch.ToolTests.Published;
 
 /// <summary>insmod and rmmod of kmod.</summary>
@@ -18,7 +20,7 @@ internal sealed partial class ToolContractTests
     public void the_error_of_insmod_is_reported(Reply reply, string error) => WithTools(() =>
     {
         Install("insmod", reply);
-        Assert.That(Kmod.Insert("/x.ko"), Is.EqualTo(new LoadAnswer(error)));
+        Assert.That(Kmod.Insert("/x.ko").Words.Shown, Is.EqualTo(error));
     });
 
     // Every kernel has /sys/module/kernel.

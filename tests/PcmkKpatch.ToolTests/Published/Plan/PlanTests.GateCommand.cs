@@ -29,12 +29,12 @@ internal sealed partial class PlanTests
             return;
         }
 
-        Assert.That(refusals.Single(), Does.Match("^/var/lib/may-i does not allow a run: exit code 1$"));
+        Assert.That(refusals.Single(), Does.Match("^/var/lib/may-i does not allow a run: exit code 1: .message 1 of "));
         says = says.Replace("=CIB ", $"={_cib.Path} ", StringComparison.Ordinal);
         foreach (var text in (string[])[Plan().Output, _box.Verb("check").Output])
         {
             var words = text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
-            Assert.That(string.Join(' ', words), Does.Match($"Output /var/lib/may-i printed: {says}$"));
+            Assert.That(string.Join(' ', words), Does.Match($"does not allow a run: exit code 1: {says}"));
         }
 
         Assert.That(File.Exists(_box.State("output")), Is.False);
@@ -42,9 +42,9 @@ internal sealed partial class PlanTests
 
     // Law 17.
     [Test]
-    public void what_it_prints_in_a_run_only_reaches_status_and_your_notify_program()
+    public void what_it_prints_in_a_run_only_reaches_status()
     {
-        const string Output = "/var/lib/may-i printed: hunter2";
+        const string Output = "may-i printed: hunter2";
         Want(Parameters + "gate_command=/var/lib/may-i\nnotify=/usr/bin/true\norder=n1,n2,n3\n");
         Says("n3", "due");
         _box.Mounts += "mkdir -p $fake/sysctl/random; echo boot1 >$fake/sysctl/random/boot_id";
@@ -55,7 +55,7 @@ internal sealed partial class PlanTests
 
         var worker = _box.RunWorkerUntil("grep -qE 'run-postponed|cannot continue' /run/pcmk-kpatch/[ap]*");
 
-        Assert.That(_box.Started(), Does.Contain($"[{Output}]"), worker.Errors);
+        Assert.That(_box.Started(), Does.Contain("see may-i in ").And.Not.Contain("hunter2"), worker.Errors);
         Assert.That(_box.Verb("status").Output, Does.Contain($"Output   n1: {Output}\n"));
         string[] shared = [_cib.Text, worker.Errors, File.ReadAllText(_box.State("last.json"))];
         Assert.That(shared, Has.All.Contains("gate.command"));
