@@ -147,8 +147,8 @@ internal sealed class Agent(ILogger log)
         var timeLeft = OcfEnvironment.Timeout - TimeSpan.FromMilliseconds(Environment.TickCount64 - _started);
         if (!WorkerFollower.UntilDone(began, timeLeft, isOver, Console.Error))
             return ExitCode.Success;
-        if (ActionRequiredFile.Read() is { } why)
-            return Fail(ExitCode.Generic, why);
+        if (ActionRequiredFile.Read() is { } action)
+            return Fail(ExitCode.Generic, action.ToString());
         var last = new EndedRuns().Last();
         var isGood = last is null || last.Ended < began || last.Verdict.IsSuccessOrRehearsed();
         return isGood ? ExitCode.Success : Fail(ExitCode.Generic, last!.Reason);

@@ -65,7 +65,7 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
         ? $"{stuck.What} (process {stuck.Process?.ToString() ?? "unknown"})"
         : null;
 
-    public string? ReadRequiredAction() => ActionRequiredFile.Read();
+    public RequiredAction? ReadRequiredAction() => ActionRequiredFile.Read();
 
     public void ClearRequiredAction() => ActionRequiredFile.Clear();
 

@@ -14,6 +14,9 @@ public sealed record Fact<T>
     /// <summary>Why the value is not known; null if it is.</summary>
     public string? Unknown { get; }
 
+    /// <inheritdoc cref="ToolFailedException.IsMissing"/>
+    public bool IsMissing { get; init; }
+
     public bool IsKnown([MaybeNullWhen(false)] out T value, [NotNullWhen(false)] out string? unknown)
     {
         (value, unknown) = (_value, Unknown);
@@ -36,7 +39,7 @@ public static class Fact
         }
         catch (Exception e) when (Failures.IsOfReading(e))
         {
-            return Unknown<T>(e.Message);
+            return Unknown<T>(e.Message) with { IsMissing = e is ToolFailedException { IsMissing: true } };
         }
     }
 
@@ -75,6 +78,12 @@ public sealed class ToolFailedException(string command, int? exitCode, string re
 
     /// <summary>The tool did not answer in time.</summary>
     public bool TooSlow { get; init; }
+
+    /// <summary>What should answer is not there: the tool of a database, or dnf's metadata.</summary>
+    public bool IsMissing { get; init; }
+
+    /// <summary>The issue that says what to do; null if there is none.</summary>
+    public Issue? Issue { get; init; }
 
     public string Reason { get; } = reason;
 }

@@ -55,8 +55,8 @@ internal abstract class DatabaseTool(Func<string, string?> parameter)
         }
         catch (ToolFailedException e)
         {
-            var why = e.TooSlow ? Tool.NoAnswer(s_deadline) : IReplicas.CannotBeStarted;
-            throw new ToolFailedException(name, null, why) { TooSlow = e.TooSlow };
+            var why = e.TooSlow ? Tool.NoAnswer(s_deadline) : "it cannot be started";
+            throw new ToolFailedException(name, null, why) { TooSlow = e.TooSlow, IsMissing = !e.TooSlow };
         }
 
         const string Refused = "it cannot ask with the parameters of the resource";

@@ -89,6 +89,9 @@ internal static class Paths
     /// <summary>Why you must act. Monitor answers 190, unless the cause is on another node.</summary>
     public const string ActionRequired = Runtime + "/action-required";
 
+    /// <summary>The parts of that text, so that no reader has to search it.</summary>
+    public const string ActionParts = Runtime + "/action-parts";
+
     /// <summary>The agent has answered 190, or will. It cleans that up when the problem is over.</summary>
     public const string Degraded = Runtime + "/degraded";
 

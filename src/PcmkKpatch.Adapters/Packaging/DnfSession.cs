@@ -28,9 +28,6 @@ internal enum DnfView
 /// </summary>
 internal sealed class DnfSession : IDisposable
 {
-    /// <summary>The reason of its failure if a view of the cache has nothing to show.</summary>
-    public const string NoMetadata = "it has no metadata of a repository, as after dnf clean";
-
     private const string Script = "ask-dnf.py";
     private const string CacheOnly = "--cacheonly";
     private const int MostTries = 20;
@@ -126,6 +123,10 @@ internal sealed class DnfSession : IDisposable
         _scratch.Dispose();
     }
 
+    /// <summary>The failure if a view of the cache has nothing to show.</summary>
+    public static ToolFailedException NoMetadata() =>
+        new("dnf", null, "it has no metadata of a repository, as after dnf clean") { IsMissing = true };
+
     /// <summary>Only this Python has dnf's modules: on RHEL 8, it is not python3.</summary>
     public static string[] FindInterpreter()
     {
@@ -153,7 +154,7 @@ internal sealed class DnfSession : IDisposable
                 return answer;
             var failure = Parse(answer, DnfJson.Default.DnfFailure);
             if (failure.Error.Contains("but no cache"))
-                throw new ToolFailedException("dnf", null, NoMetadata);
+                throw NoMetadata();
             if (failure.LockedBy is not { } process)
                 throw new ToolFailedException("dnf", null, failure.Error.KeepError("dnf"));
             // A process that has ended has no command line.

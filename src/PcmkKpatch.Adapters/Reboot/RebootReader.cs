@@ -17,14 +17,10 @@ internal static class RebootReader
         using var dnf = new DnfSession(DnfView.Cached, s_deadline);
         var kernels = dnf.ListKernels(release);
         if (kernels.Offers is { Kernels: [] } or { Patches: [] } && kernels.Unavailable.Count > 0)
-            throw new ToolFailedException("dnf", null, DnfSession.NoMetadata);
+            throw DnfSession.NoMetadata();
         askMore?.Invoke(dnf);
         return kernels;
     }
-
-    /// <summary>True if that has failed for that reason only because dnf has no metadata.</summary>
-    public static bool IsCacheEmpty(string? reason) =>
-        reason?.EndsWith(DnfSession.NoMetadata, StringComparison.Ordinal) == true;
 
     /// <param name="running">The running kernel.</param>
     /// <param name="offers">dnf's metadata.</param>

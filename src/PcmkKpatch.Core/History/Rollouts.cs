@@ -82,7 +82,7 @@ public sealed record PastRun(string Node, RunSummary Summary)
         {
             Id = token.Run,
             Verdict = Verdict.Undecided.Word(),
-            Reason = token.Reason.Length > 0 ? token.Reason : NodeState.SplitRemedy(state ?? "").Why,
+            Reason = token.Reason.Length > 0 ? token.Reason : NodeState.WithoutRemedy(state ?? ""),
             Began = began,
             Ended = now,
             Build = token.Build.Length > 0 ? token.Build : null,

@@ -6,9 +6,6 @@ namespace PcmkKpatch.Core.Ports;
 /// </summary>
 public interface IReplicas
 {
-    /// <summary>The reason of a failure if the tool is not installed.</summary>
-    const string CannotBeStarted = "it cannot be started";
-
     /// <summary>A parameter of the resource. Null if it is not set, or empty.</summary>
     string? ReadParameter(string resource, string name);
 

@@ -19,8 +19,6 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
     /// <summary>The same if something keeps it from the undo that you have requested.</summary>
     public const string NoUndo = "the undo cannot begin";
 
-    // Separates why a node needs you from what to do.
-    private const string RemedyPrefix = ". To do: ";
     private const int LongestText = 200;
     private const string Waiting = "waiting";
     private const string NeedsYou = "action-required";
@@ -81,22 +79,15 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
         _ => null,
     };
 
-    /// <summary>Why you must act, and what to do, in one text.</summary>
-    public static string JoinRemedy(string why, string whatToDo) => $"{why}{RemedyPrefix}{whatToDo}";
-
-    /// <summary>The two parts of such a text. The second one is null if the text does not say what to do.</summary>
-    public static (string Why, string? WhatToDo) SplitRemedy(string text)
-    {
-        var parts = text.Split(RemedyPrefix, 2);
-        return (parts[0], parts.ElementAtOrDefault(1));
-    }
+    /// <summary>A published state, or its text, without what to do.</summary>
+    public static string WithoutRemedy(string published) => Stored.JoinedText.Read(published).Why;
 
     /// <summary>
     /// The state that a node published, without what to do. Root types what is shown, and read access to the cluster is
     /// enough to change this attribute. Null if the node published nothing.
     /// </summary>
     public static string? ToShow(NodeView node) =>
-        node.Published(AttributeNames.State) is { } state ? SplitRemedy(state).Why : null;
+        node.Published(AttributeNames.State) is { } state ? WithoutRemedy(state) : null;
 
     public static NodeState Parse(string text)
     {

@@ -16,8 +16,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
     /// Our standby has stopped the agent on a parked node, so no monitor runs there, and "pcs status" would only show
     /// the standby. So the worker asks for a probe. That finds the agent degraded, and the cluster stops it again.
     /// </summary>
-    public bool IsParked => node.IsWorkerRunning
-        && NodeState.Parse(node.ReadRequiredAction() ?? "").RunPhase == Phase.Parked;
+    public bool IsParked => node.IsWorkerRunning && node.ReadRequiredAction() is { IsParked: true };
 
     private BanWatch Bans => new(node, publisher);
 
@@ -97,7 +96,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
         if (!workerRuns && WorkerStart.IsNeeded(node, seen) && TryStartWorker() is { } failure)
             return failure;
         // Only the node that has the problem shows it in "pcs status". Those that wait for it are healthy.
-        var hasOwnProblem = node.ReadRequiredAction() is { } why && !Blame.IsOnlyWaiting(why);
+        var hasOwnProblem = node.ReadRequiredAction() is { } action && !Blame.IsOfOtherNode(action.IssueId);
         if (hasOwnProblem || cib.Token?.FailedNode == node.Host.Node)
             return YouMustAct;
         if (!isProbe)
@@ -145,7 +144,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
 
         // The worker reports that only while it waits for the token. It may wait for you instead, or hang.
         var overdue = TokenChecks.DescribeOverdue(token);
-        if (node.ReadRequiredAction()?.StartsWith(overdue.ToString(), StringComparison.Ordinal) != true)
+        if (node.ReadRequiredAction()?.Why != overdue.ToString())
             node.Announce(Describe(token, overdue, "overdue-run"), policy);
     }
 

@@ -63,7 +63,7 @@ public interface IAgentNode
     string? FindStuckWorker();
 
     /// <summary>Why you must act, according to the worker. Null if you need not.</summary>
-    string? ReadRequiredAction();
+    RequiredAction? ReadRequiredAction();
 
     void ClearRequiredAction();
 

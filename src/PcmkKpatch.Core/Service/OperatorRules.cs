@@ -84,7 +84,7 @@ public static class OperatorRules
         token?.State switch
         {
             _ when token is { HasOldFormat: true } && Catalogue.UpgradeTokenOld.With() is var old =>
-                new(NodeState.JoinRemedy($"nothing was changed, and {old}", old.Remedy)),
+                new(RequiredAction.Of(old, "nothing was changed, and ").ToString()),
             null when lacksAgent() => new("nothing was allowed, because the agent is not configured. Type: "
                 + $"{Catalogue.AgentNone.Command}. Then: pcmk-kpatch check"),
             null => new(Refusal: null, Next: Token.Free),
@@ -97,7 +97,7 @@ public static class OperatorRules
                 new($"nothing was changed, because {token.Node} is in its run. Try again when it has ended"),
             // Only "status" knows whether services are down. Then a reboot would be wrong.
             TokenState.Parked =>
-                new(NodeState.JoinRemedy($"{token.Node} is parked: {token.Reason}", "see pcmk-kpatch status")),
+                new(new RequiredAction($"{token.Node} is parked: {token.Reason}", "see pcmk-kpatch status").ToString()),
             _ => new($"this version cannot read the token: {token.Text}. Another node runs a newer pcmk-kpatch: "
                 + "upgrade this node"),
         };

@@ -34,7 +34,7 @@ internal sealed class OutageWatch(NodePorts ports, IWorkerProcess process, Notic
             Problem = token?.Run is { Length: > 0 } id ? id : run.Id,
         };
         return !sent.WasSent(notice) && Fact.Try(() => Check(run.Policy, token, now)).OrNull() is { } issue
-            ? notice with { Why = NodeState.JoinRemedy(issue.ToString(), issue.Remedy) }
+            ? notice with { Why = RequiredAction.Of(issue).ToString() }
             : null;
     }
 
@@ -45,8 +45,8 @@ internal sealed class OutageWatch(NodePorts ports, IWorkerProcess process, Notic
         : run.Update is not { IsAway: true };
 
     // The run knows better what helps.
-    private static bool IsSaidBy(StepResult step) => step.Run!.NeededFor.Length > 0
-        || step.Message.Contains($"({Catalogue.ReplicaStale.Id})", StringComparison.Ordinal);
+    private static bool IsSaidBy(StepResult step) =>
+        step.Run!.NeededFor.Length > 0 || step.Action?.IssueId == Catalogue.ReplicaStale.Id;
 
     private Issue? Check(Policy policy, Token? token, TimeSpan now)
     {

@@ -24,7 +24,7 @@ internal sealed class QuorumWatch(NodePorts ports, IWorkerProcess process)
         : step;
 
     /// <summary>Why you must act, and what to do. Null if the node has quorum, or has only just lost it.</summary>
-    public string? FindProblem(Run? run)
+    public RequiredAction? FindProblem(Run? run)
     {
         var now = process.Now.Uptime;
         // A node that is updated has stopped the cluster itself.
@@ -44,7 +44,9 @@ internal sealed class QuorumWatch(NodePorts ports, IWorkerProcess process)
             (_askedAt, _lostAt) = (now, _issue is null ? null : _lostAt ?? now);
         }
 
-        var head = run.Phase == Phase.Parked ? "parked: " : "";
-        return now - _lostAt >= s_patience ? NodeState.JoinRemedy(head + _issue, _issue!.Remedy) : null;
+        var isParked = run.Phase == Phase.Parked;
+        return now - _lostAt >= s_patience
+            ? RequiredAction.Of(_issue!, isParked ? "parked: " : "") with { IsParked = isParked }
+            : null;
     }
 }

@@ -91,7 +91,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         var node = _process.NameOfNode;
         var whatToDo = $"if {node} is in standby and journalctl -k -b shows no kernel error, return it to service: "
             + $"pcs node unstandby {node.AsWord()}";
-        _notices.RequireAction(Event.ActionRequired, NodeState.JoinRemedy(why, whatToDo));
+        _notices.RequireAction(Event.ActionRequired, new RequiredAction(why, whatToDo));
     }
 
     // Returns how long to wait before the next step, or null if this was the last.
@@ -162,7 +162,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         var pause = TimeSpan.FromSeconds(Math.Min(times.LongestPause.TotalSeconds, Math.Pow(2, _failures++)));
         var isReported = _failures >= FailuresUntilNotice;
         var ofQuorum = _quorum.FindProblem(Fact.Try(ports.Journal.Read).OrNull()?.Run);
-        _notices.ReportFailure(error.Message, pause, notifies: isReported && ofQuorum is null);
+        _notices.ReportFailure(error, pause, notifies: isReported && ofQuorum is null);
         if (ofQuorum is not null)
             _notices.RequireAction(Event.ActionRequired, ofQuorum);
         _publishing.PublishFailure(error as ToolFailedException ?? new("a file", null, error.Message), isReported);
@@ -210,7 +210,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
         {
             const string Remedy = "start the worker: systemctl start pcmk-kpatch-run";
             _notices.RequireAction(
-                Event.ActionRequired, NodeState.JoinRemedy("the worker was stopped during its run", Remedy));
+                Event.ActionRequired, new RequiredAction("the worker was stopped during its run", Remedy));
         }
 
         return job is not null;

@@ -33,14 +33,16 @@ internal sealed class WorkerNotices(NodePorts ports, WorkerPorts worker, WorkerT
     }
 
     /// <summary>Logs why the worker cannot continue: a tool failed, or a disk is full.</summary>
-    public void ReportFailure(string why, TimeSpan pause, bool notifies)
+    public void ReportFailure(Exception error, TimeSpan pause, bool notifies)
     {
-        _log.CannotContinue(why, pause);
+        _log.CannotContinue(error.Message, pause);
         // The problem may never end by itself, and the node may be in standby.
         if (notifies)
         {
-            RequireAction(
-                Event.WorkerBlocked, $"the worker cannot continue: {why}. Fix that, and it continues by itself");
+            const string Head = "the worker cannot continue: ";
+            RequireAction(Event.WorkerBlocked, error is ToolFailedException { Issue: { } issue }
+                ? RequiredAction.Of(issue, Head)
+                : new($"{Head}{error.Message}. Fix that, and it continues by itself"));
         }
 
         // Until the problem is fixed, nothing else sends what is left.
@@ -54,10 +56,10 @@ internal sealed class WorkerNotices(NodePorts ports, WorkerPorts worker, WorkerT
         Notify([notice]);
     }
 
-    public void RequireAction(Event which, string why)
+    public void RequireAction(Event which, RequiredAction action)
     {
-        var notice = new Notice(which, worker.Process.NameOfNode, why);
-        _notifier.RequireAction(why);
+        var notice = new Notice(which, worker.Process.NameOfNode, action.ToString());
+        _notifier.RequireAction(action);
         if (!_notifier.Sent.WasSent(notice) && !_unsent.Contains(notice))
             Announce(notice);
     }
@@ -136,11 +138,11 @@ internal sealed class WorkerNotices(NodePorts ports, WorkerPorts worker, WorkerT
     private void UpdateRequiredAction(StepResult step, List<Notice> notices)
     {
         var isStillStarting = step is { After: not null, Run.Phase: Phase.Acquire, Message.Length: 0 };
-        if (step.ActionRequired)
+        if (step.Action is { } action)
         {
-            _notifier.RequireAction(step.Message);
+            _notifier.RequireAction(action);
             // See AgentCycle.IsParked.
-            if (step.Run?.Phase == Phase.Parked)
+            if (action.IsParked)
                 worker.Process.RequestProbe();
             // The worker has taken a step. If it is blocked later, that is a new problem.
             _notifier.Sent.Reset(Event.WorkerBlocked);

@@ -69,7 +69,7 @@ public interface INotifier
     NotifyFailure? Send(Notice notice);
 
     /// <summary>From now on, the agent's monitor says that you must act.</summary>
-    void RequireAction(string why);
+    void RequireAction(RequiredAction action);
 
     void ClearRequiredAction();
 }

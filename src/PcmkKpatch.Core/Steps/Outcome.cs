@@ -45,8 +45,8 @@ internal static class Outcomes
     public static Outcome Wait(Run run, TimeSpan after, string message) => Stay(StepResult.Wait(run, after, message));
 
     /// <inheritdoc cref="StepResult.WaitForYou"/>
-    public static Outcome WaitForYou(Run run, TimeSpan after, string message) =>
-        Stay(StepResult.WaitForYou(run, after, message));
+    public static Outcome WaitForYou(Run run, TimeSpan after, RequiredAction action) =>
+        Stay(StepResult.WaitForYou(run, after, action));
 
     public static Outcome GoToNext(Run run) => new Outcome.Done(run);
 

@@ -6,8 +6,10 @@ namespace PcmkKpatch.Core.Steps;
 /// <param name="Message">What is happening, in a sentence.</param>
 public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
 {
-    /// <summary>It only continues if you act.</summary>
-    public bool ActionRequired { get; private init; }
+    /// <summary>It only continues if you do this. Null if it continues by itself.</summary>
+    public RequiredAction? Action { get; private init; }
+
+    public bool ActionRequired => Action is not null;
 
     /// <summary>
     /// Nothing is left that you must fix. If a run waits for something else, that is unknown, because it has not asked
@@ -90,8 +92,8 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     public static StepResult Wait(Run run, TimeSpan after, string message) => new(run, after, message);
 
     /// <summary>Step again later, but nothing will change before you act.</summary>
-    public static StepResult WaitForYou(Run run, TimeSpan after, string message) =>
-        new(run, after, message) { ActionRequired = true };
+    public static StepResult WaitForYou(Run run, TimeSpan after, RequiredAction action) =>
+        new(run, after, action.ToString()) { Action = action with { IsParked = run.Phase == Phase.Parked } };
 
     /// <summary>Nothing more to do.</summary>
     public static StepResult Done(string message, Run? ended = null) => new(ended, null, message);

@@ -69,7 +69,7 @@ internal sealed class WorkerLoop(WorkerCycle cycle, ILogger log)
         try
         {
             // This comes first, because the rest may run into the same error.
-            ActionRequiredFile.Write(why);
+            ActionRequiredFile.Write(new(why));
             cycle.ReportCrash(why);
         }
         catch (Exception e) when (InternalError.Log(e))

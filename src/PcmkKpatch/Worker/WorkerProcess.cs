@@ -51,7 +51,7 @@ internal sealed class WorkerProcess(NodePorts ports, Func<PacemakerForecast> beg
 
     public NotifyFailure? Send(Notice notice) => Notifier.Send(ports.Host, notice);
 
-    public void RequireAction(string why) => ActionRequiredFile.Write(why);
+    public void RequireAction(RequiredAction action) => ActionRequiredFile.Write(action);
 
     public void ClearRequiredAction() => ActionRequiredFile.Clear();
 }

@@ -34,9 +34,10 @@ public sealed class NodeStateTests
         const string Why = "services are down";
         const string WhatToDo = "run: abort. To do: no more";
 
-        Assert.That(NodeState.JoinRemedy(Why, WhatToDo), Is.EqualTo($"{Why}. To do: {WhatToDo}"));
-        Assert.That(NodeState.SplitRemedy($"{Why}. To do: {WhatToDo}"), Is.EqualTo((Why, WhatToDo)));
-        Assert.That(NodeState.SplitRemedy(Why), Is.EqualTo((Why, (string?)null)));
+        Assert.That(new RequiredAction(Why, WhatToDo).ToString(), Is.EqualTo($"{Why}. To do: {WhatToDo}"));
+        Assert.That(
+            Core.Stored.JoinedText.Read($"{Why}. To do: {WhatToDo}"), Is.EqualTo(new RequiredAction(Why, WhatToDo)));
+        Assert.That(Core.Stored.JoinedText.Read(Why), Is.EqualTo(new RequiredAction(Why)));
     }
 
     [TestCase("due", true)]
@@ -147,7 +148,7 @@ public sealed class NodeStateTests
     [TestCase(Phase.Parked, "parked: the kernel warned", "parked: the kernel warned")]
     [TestCase(Phase.Confirm, "stop dlm_controld", "action-required: stop dlm_controld")]
     public void a_run_that_needs_you_publishes_why(Phase phase, string say, string published) =>
-        Assert.That(StepResult.WaitForYou(In(phase), s_poll, say).State?.ToString(), Is.EqualTo(published));
+        Assert.That(StepResult.WaitForYou(In(phase), s_poll, new(say)).State?.ToString(), Is.EqualTo(published));
 
     [TestCase(Verdict.Patched, null, "patched")]
     [TestCase(Verdict.Refused, "gate.command", "refused gate.command: not now")]

@@ -279,7 +279,7 @@ internal sealed class WrittenFormatTests
             NodeState.Due,
             NodeState.WaitingForNode with { Text = "why" },
             NodeState.WaitingFor(new Issue("schedule.window", "why", "what to do")),
-            NodeState.RequireAction(NodeState.JoinRemedy("why", "what to do"), "token.missing"),
+            NodeState.RequireAction(new RequiredAction("why", "what to do").ToString(), "token.missing"),
             NodeState.During(s_run).WithActionRequired(),
             NodeState.During(s_run with { Rehearsal = new() { Id = "r1" } }),
             NodeState.After(s_run with { Verdict = Verdict.Refused, RefusedBy = "fencing.recent", Reason = "why" }),

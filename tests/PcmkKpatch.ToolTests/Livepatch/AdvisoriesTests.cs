@@ -71,7 +71,7 @@ internal sealed class AdvisoriesTests
         var need = Check();
 
         Assert.That((need.Answer, need.Advice), Is.EqualTo((RebootAnswer.Unknown, RebootAdvice.Refresh)));
-        Assert.That(RebootReader.IsCacheEmpty(need.Why), need.Why);
+        Assert.That(need.Why, Does.EndWith(DnfSession.NoMetadata().Reason));
     });
 
     [Test]

@@ -1,3 +1,5 @@
+using PcmkKpatch.Core.Stored;
+
 namespace PcmkKpatch.Host;
 
 /// <summary>
@@ -9,11 +11,12 @@ internal static class ActionRequiredFile
     private const string NotWritten =
         "you must look at this node, but /run had no room for the reason: free some, then run: pcmk-kpatch status";
 
-    public static void Write(string why)
+    public static void Write(RequiredAction action)
     {
         try
         {
-            Files.Write(Paths.ActionRequired, why);
+            Files.WritePairs(Paths.ActionParts, ListParts(action));
+            Files.Write(Paths.ActionRequired, action.ToString());
         }
         catch (ToolFailedException)
         {
@@ -22,14 +25,14 @@ internal static class ActionRequiredFile
     }
 
     /// <summary>Reads the reason; null if there is none.</summary>
-    public static string? Read()
+    public static RequiredAction? Read()
     {
         // An exception at each monitor would cost more than this question.
         if (!File.Exists(Paths.ActionRequired))
             return null;
         try
         {
-            return Files.ReadSmall(Paths.ActionRequired) is { Length: > 0 } why ? why : NotWritten;
+            return Files.ReadSmall(Paths.ActionRequired) is { Length: > 0 } why ? ReadParts(why) : new(NotWritten);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -37,7 +40,7 @@ internal static class ActionRequiredFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return $"{Paths.ActionRequired} cannot be read: {e.Message}";
+            return new($"{Paths.ActionRequired} cannot be read: {e.Message}");
         }
     }
 
@@ -46,11 +49,34 @@ internal static class ActionRequiredFile
         try
         {
             File.Delete(Paths.ActionRequired);
+            File.Delete(Paths.ActionParts);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // It stays until /run can be written again. An old reason does less harm than a run that stops here.
         }
+    }
+
+    private static Dictionary<string, string> ListParts(RequiredAction action)
+    {
+        (string Name, string? Value)[] parts =
+        [
+            ("why", action.Why), ("to-do", action.WhatToDo), ("issue", action.IssueId),
+            ("parked", action.IsParked ? "yes" : null),
+        ];
+        return parts.Where(part => part.Value is not null).ToDictionary(part => part.Name, part => part.Value!);
+    }
+
+    // If the parts are not those of this text, a worker of 0.3.0 has written it.
+    private static RequiredAction ReadParts(string text)
+    {
+        var parts = Files.ReadPairs(Paths.ActionParts);
+        var action = new RequiredAction(
+            parts.GetValueOrDefault("why", ""), parts.GetValueOrDefault("to-do"), parts.GetValueOrDefault("issue"))
+        {
+            IsParked = parts.ContainsKey("parked"),
+        };
+        return action.ToString() == text ? action : JoinedText.Read(text);
     }
 
     // A full disk still has room for an empty file.

@@ -14,7 +14,7 @@ internal sealed class CibToken : ITokenStore
     private static bool Swap(Token? from, Token? to, CibValue? history)
     {
         if (from is { HasOldFormat: true } && Catalogue.UpgradeTokenOld.With() is var old)
-            throw new ToolFailedException("the CIB", null, NodeState.JoinRemedy(old.ToString(), old.Remedy));
+            throw new ToolFailedException("the CIB", null, RequiredAction.Of(old).ToString()) { Issue = old };
         var failure = to?.Failure is { } why ? new CibValue(CibAdmin.FailureId, why.ToText(to.Run)) : null;
         CibValue?[] others = [from is null ? null : history, failure];
         return CibStore.Swap(CibAdmin.TokenId, from?.Text, to?.Text, [.. others.OfType<CibValue>()]);

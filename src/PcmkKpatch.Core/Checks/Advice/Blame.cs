@@ -10,12 +10,8 @@ public static class Blame
     ];
 
     /// <summary>The node only waits for what the token, or a quarantine in the CIB, says already.</summary>
-    public static bool IsOnlyWaiting(NodeState state) => OfOtherNode.Any(kind => kind.Id == state.Cause);
+    public static bool IsOnlyWaiting(NodeState state) => IsOfOtherNode(state.Cause);
 
-    /// <summary>The same for the text in which a worker says why you must act.</summary>
-    public static bool IsOnlyWaiting(string requiredAction)
-    {
-        var why = NodeState.SplitRemedy(requiredAction).Why;
-        return OfOtherNode.Any(kind => why.EndsWith($"({kind.Id})", StringComparison.Ordinal));
-    }
+    /// <summary>The same for the id of the issue for which it waits.</summary>
+    public static bool IsOfOtherNode(string? issueId) => OfOtherNode.Any(kind => kind.Id == issueId);
 }

@@ -60,7 +60,7 @@ public sealed partial class Adviser
     {
         var node = token.Node;
         var outage = seen.Outage.OrNull();
-        var state = NodeState.Parse((node == View.LocalNode ? seen.Here.ActionRequired : null) ?? holder.State);
+        var state = NodeState.Parse((node == View.LocalNode ? seen.Here.ActionRequired?.Why : null) ?? holder.State);
         if (outage is null && !state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
         {
             var whatToDo = ParkedAdvice.Find(token, View, seen.Update?.Kind);

@@ -28,7 +28,7 @@ public sealed partial class Adviser(Situation seen)
 
     private bool HasUnfinishedRun => Journal is { Damaged: not null } or { Run.Phase: not Phase.Acquire };
 
-    private string? RequiredAction => seen.RequiredAction;
+    private RequiredAction? RequiredAction => seen.RequiredAction;
 
     private Issue? Agent => seen.AgentIssue;
 
@@ -58,7 +58,7 @@ public sealed partial class Adviser(Situation seen)
 
     private Advice AboutStoppedCluster()
     {
-        if (seen.Here.ActionRequired is { } text && NodeState.SplitRemedy(text) is var (why, whatToDo))
+        if (seen.Here.ActionRequired is (var why, var whatToDo, _))
             return new(why, whatToDo ?? "do what the line above says");
         const string Summary = "the cluster is stopped on this node for its update";
         return seen.Here.WorkerAlive
@@ -268,9 +268,8 @@ public sealed partial class Adviser(Situation seen)
     // What the worker of this node needs from you.
     private Advice? AboutRequiredAction()
     {
-        if (RequiredAction is not { } text)
+        if (RequiredAction is not (var why, var whatToDo, _))
             return null;
-        var (why, whatToDo) = NodeState.SplitRemedy(text);
         return new(
             $"{View.LocalNode}: action required: {why}",
             whatToDo ?? "fix what the line above names. This node then continues by itself");
@@ -296,7 +295,7 @@ public sealed partial class Adviser(Situation seen)
 
     // Any member of the group haclient can write what a node publishes, and root types what is shown. So what to do is
     // never read from it.
-    private static string WhyOf(NodeState published) => Countdown.Split(NodeState.SplitRemedy(published.Text).Why).Text;
+    private static string WhyOf(NodeState published) => Countdown.Split(NodeState.WithoutRemedy(published.Text)).Text;
 
     private static string AskOn(string node) => $"to see the details, run on {node}: pcmk-kpatch status";
 

@@ -85,11 +85,10 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
     /// Why the worker of this node needs you. If it only waits for the token or a quarantine, this is null: the cluster
     /// knows better what to do now.
     /// </summary>
-    internal string? RequiredAction =>
-        Here.ActionRequired is { } text && !Blame.IsOnlyWaiting(text) && !IsAboutKnownQuarantine(text) ? text : null;
-
-    private bool IsAboutKnownQuarantine(string requiredAction) => Quarantines.Count > 0
-        && requiredAction.Contains($"({Catalogue.PatchQuarantined.Id})", StringComparison.Ordinal);
+    internal RequiredAction? RequiredAction => Here.ActionRequired is { IssueId: var id } action
+        && !Blame.IsOfOtherNode(id) && !(Quarantines.Count > 0 && id == Catalogue.PatchQuarantined.Id)
+        ? action
+        : null;
 }
 
 /// <summary>What this node's own files say. They can be read if the cluster is down, too.</summary>
@@ -97,7 +96,8 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
 /// <param name="WorkerAlive">A worker runs.</param>
 /// <param name="Stuck">The worker that is alive and makes no progress, or null.</param>
 /// <param name="ActionRequired">Why the worker needs you, or null.</param>
-public sealed record LocalState(JournalEntry Journal, bool WorkerAlive, StuckWorker? Stuck, string? ActionRequired)
+public sealed record LocalState(
+    JournalEntry Journal, bool WorkerAlive, StuckWorker? Stuck, RequiredAction? ActionRequired)
 {
     /// <summary>Why a probation or a quarantine on this node cannot be read, or null.</summary>
     public string? UnreadablePatch { get; init; }

@@ -52,7 +52,7 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
         if (replicas.Count == 0)
             return Catalogue.ReplicaBehind.With(node, primary.Id, "no replica runs on another node", ShowResources);
         var states = replicas.DistinctBy(one => one.Node.Name).ToDictionary(one => one.Node.Name, profile.Read);
-        var why = AskTool(profile, primary, states);
+        var (why, isToolMissing) = AskTool(profile, primary, states);
         var successors = FindSuccessors(primary, profile, states);
         if (successors.FindAll(name => states[name] == ReplicaState.Behind) is { Count: > 0 } behind)
             return DescribeBehind(primary, profile, behind);
@@ -60,22 +60,23 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
         if (node != view.LocalNode || successors.TrueForAll(name => states[name] == ReplicaState.CaughtUp))
             return null;
         var unknown = Catalogue.ReplicaUnknown.With(node, primary.Id, why);
-        return profile.PackageOfTool is { } package && why.EndsWith(IReplicas.CannotBeStarted, StringComparison.Ordinal)
+        return isToolMissing && profile.PackageOfTool is { } package
             ? Catalogue.WithoutTool(unknown, package)
             : unknown;
     }
 
     // What the tool shows replaces what the agent has published. Returns why a state may still be unknown.
-    private string AskTool(AgentProfile profile, ResourceView primary, Dictionary<string, ReplicaState> states)
+    private (string Why, bool IsMissing) AskTool(
+        AgentProfile profile, ResourceView primary, Dictionary<string, ReplicaState> states)
     {
         if (profile.Tool is not { } tool || !primary.Nodes.Contains(view.LocalNode))
-            return "it cannot be asked in its container or virtual machine";
+            return ("it cannot be asked in its container or virtual machine", false);
         List<NodeView> possible = [.. view.Nodes.Where(other => states.ContainsKey(other.Name))
             .Where(other => states[other.Name] != ReplicaState.Behind)];
         var answer = Fact.Try(() => possible.Count > 0 ? Replicas.Ask(tool, primary.Id, possible) : []);
         foreach (var (replica, state) in possible.Zip(answer.OrNull() ?? []))
             states[replica.Name] = state == ReplicaState.Unknown ? states[replica.Name] : state;
-        return answer.Unknown ?? "its tool does not show how far the replica is";
+        return (answer.Unknown ?? "its tool does not show how far the replica is", answer.IsMissing);
     }
 
     // The replicas that may become the primary. Some agents let the cluster promote one that is behind, although

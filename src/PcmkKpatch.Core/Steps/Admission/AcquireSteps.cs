@@ -157,9 +157,9 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
             && Ports.Journal.ReadLast() is null or { HasPrivateToken: true };
         if (issue.Kind.ActionRequired && !isFirstRollout)
         {
-            return StepResult.WaitForYou(run, poll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy)) with
+            return StepResult.WaitForYou(run, poll, RequiredAction.Of(issue)) with
             {
-                State = NodeState.RequireAction(NodeState.JoinRemedy(issue.Why, issue.Remedy), issue.Id),
+                State = NodeState.RequireAction($"{new RequiredAction(issue.Why, issue.Remedy)}", issue.Id),
                 IsReportedElsewhere = issue.Kind.IsReportedElsewhere,
             };
         }
@@ -167,7 +167,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         // You want a run now. So debug-start fails at once, and does not wait for a window or the end of a hold.
         if (Ports.Host.IsDebugStart && issue.Id.StartsWith("schedule.", StringComparison.Ordinal))
         {
-            return StepResult.WaitForYou(run, IdlePoll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy)) with
+            return StepResult.WaitForYou(run, IdlePoll, RequiredAction.Of(issue)) with
             {
                 State = NodeState.WaitingFor(issue),
                 IsReportedElsewhere = true,

@@ -117,8 +117,8 @@ internal sealed class DrainSteps(RunContext context) : PhaseSteps(context)
             // lockspace is in use. But if the daemon ends while the cluster is not stopping it, the node is fenced.
             const string Later = "When the lockspace is gone, run: "
                 + "pgrep -f '/controld stop$' && killall -TERM dlm_controld";
-            var warning = NodeState.JoinRemedy(unmanaged.Why, $"{unmanaged.Remedy}. {Later}");
-            return Refuse(run with { FenceWarning = warning }, unmanaged);
+            var warning = new RequiredAction(unmanaged.Why, $"{unmanaged.Remedy}. {Later}");
+            return Refuse(run with { FenceWarning = warning.ToString() }, unmanaged);
         }
 
         return IsOverdue(run)

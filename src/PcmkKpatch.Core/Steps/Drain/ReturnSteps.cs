@@ -79,7 +79,7 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
         run = run.Waiting(Now);
         if (run.TimeWaited(Now) < Minute && StaleReplica.MayBePromotedElsewhere(view, run.Node))
             return Wait(run, Poll, "waiting until another node has the primary");
-        return WaitForYou(run, IdlePoll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy));
+        return WaitForYou(run, IdlePoll, RequiredAction.Of(issue));
     }
 
     // If this is still unknown a minute after the limit, the node is parked, because it is unhealthy.
@@ -123,9 +123,10 @@ internal sealed class ReturnSteps(RunContext context) : PhaseSteps(context)
             return GiveUpWaiting(run, missing);
         // What the hook could not do may be why they do not return.
         if (run.Hook is { HasFailed: true })
-            return WaitForYou(run, poll, NodeState.JoinRemedy(run.Reason, AfterFailedHook));
+            return WaitForYou(run, poll, new RequiredAction(run.Reason, AfterFailedHook));
         return run.FenceWarning is { } warning
-            ? WaitForYou(run, poll, $"{run.Node} returns to service, because of this: {warning}")
+            ? WaitForYou(
+                run, poll, Stored.JoinedText.Read($"{run.Node} returns to service, because of this: {warning}"))
             : Wait(run, poll, $"waiting for the resources: {missing}");
     }
 

@@ -30,7 +30,7 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
         // An abort would not return the node.
         if (view.Local is { Standby: true } && !StaleReplica.MayBePromotedElsewhere(view, run.Node)
             && StaleReplica.Find(run, view, Ports.Forecast) is { } stale)
-            return WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {stale}", stale.Remedy));
+            return WaitForYou(run, IdlePoll, RequiredAction.Of(stale, "parked: "));
         run = NoteServicesThatNeedThisNode(run, view);
         if (run.NeededFor.Length > 0)
         {
@@ -38,13 +38,13 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
                 + $"it is parked because {reason}";
             // Other nodes and crm_mon only show the beginning of this text, so it begins with the outage.
             return WaitForYou(
-                run, IdlePoll, NodeState.JoinRemedy($"parked: {NodeState.Outage}", whatHelps));
+                run, IdlePoll, new RequiredAction($"parked: {NodeState.Outage}", whatHelps));
         }
 
         var whatToDo = ParkedAdvice.Find(parked, requested: run.Work.IsPredictable ? UpdateKind.All : UpdateKind.Hook);
         reason += ReplicaChecks.DescribeAbsence(run.Node, view, run.ResourceBaseline);
         return new UndoSteps(Context).TakeOver(run, parked)
-            ?? WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {reason}", whatToDo));
+            ?? WaitForYou(run, IdlePoll, new RequiredAction($"parked: {reason}", whatToDo));
     }
 
     // If this is unknown now, the last answer counts. So the node is always reported as parked, and not once more with

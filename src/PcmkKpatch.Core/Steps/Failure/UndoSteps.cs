@@ -42,7 +42,7 @@ internal sealed class UndoSteps(RunContext context) : PhaseSteps(context)
         if (issue is null)
             return Stops.FindInAnyPhase(run) is null ? LeaveCluster(parked, run) : null;
         var why = $"parked: {NodeState.NoUndo}: {issue}";
-        return WaitForYou(parked, s_retry, NodeState.JoinRemedy(why, issue.Command ?? issue.Remedy));
+        return WaitForYou(parked, s_retry, new RequiredAction(why, issue.Command ?? issue.Remedy, issue.Id));
     }
 
     // The agent is stopped here, so no other step gets this node ready.

@@ -123,9 +123,9 @@ internal sealed class MembershipSteps(RunContext context) : PhaseSteps(context)
         if (!Ports.Software.IsBlocked())
             return LeaveParked(run with { Reason = UpdateHasFailed + run.Reason });
         var issue = Catalogue.UpdateIncomplete.With(run.Node, run.Reason);
-        var text = NodeState.JoinRemedy(issue.ToString(), issue.Remedy);
-        Ports.Software.Explain(text);
-        return WaitForYou(run, IdlePoll, text);
+        var action = RequiredAction.Of(issue);
+        Ports.Software.Explain(action.ToString());
+        return WaitForYou(run, IdlePoll, action);
     }
 
     // The parked node has joined, so it leaves the cluster as it did before the update. Null if it stays for now.
@@ -134,7 +134,7 @@ internal sealed class MembershipSteps(RunContext context) : PhaseSteps(context)
         if (!run.HasFailedUpdate || !Ports.Updater.IsRepairRequested() || !HasToken(run))
             return null;
         if (DrainWatch.CheckBeforeChange(run, Ports.Kernel.Read(), Ports.Cluster.Read()) is { } issue)
-            return WaitForYou(run, IdlePoll, NodeState.JoinRemedy($"parked: {issue}", issue.Remedy));
+            return WaitForYou(run, IdlePoll, RequiredAction.Of(issue, "parked: "));
         if (!Departure.SetRebootToken(run, isRebooting: true))
             return Wait(run, ReadBack, "parked: about to leave the cluster for the repair");
         Ports.Cluster.BumpCibVersion();
@@ -154,7 +154,7 @@ internal sealed class MembershipSteps(RunContext context) : PhaseSteps(context)
         if (Elapsed(run) <= run.Policy.ConfirmTimeout)
             return Wait(run, IdlePoll, $"waiting until {run.Node} has joined the cluster");
         var issue = Catalogue.UpdateNotJoined.With(run.Node, run.Reason);
-        return WaitForYou(run, IdlePoll, NodeState.JoinRemedy(issue.ToString(), issue.Remedy));
+        return WaitForYou(run, IdlePoll, RequiredAction.Of(issue));
     }
 
     private Outcome StartCluster(Run run)

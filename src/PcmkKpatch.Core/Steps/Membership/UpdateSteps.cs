@@ -26,7 +26,7 @@ internal abstract class UpdateSteps(RunContext context) : ChangeSteps(context)
                 Fail(run, Verdict.UpdateFailed, $"nothing was changed on {run.Node}: the transaction was not started"),
             TransactionState.NotStarted => LeaveIncomplete(run, "the repair was not started"),
             TransactionState.Running when Elapsed(run) <= s_longTransaction => Wait(run, Poll, progress),
-            TransactionState.Running => WaitForYou(run, IdlePoll, NodeState.JoinRemedy(
+            TransactionState.Running => WaitForYou(run, IdlePoll, new RequiredAction(
                 $"{progress} takes more than an hour", "see what it waits for: systemctl status pcmk-kpatch-update")),
             TransactionState.Interrupted => RepairOnce(run) ?? LeaveIncomplete(run, "the transaction was interrupted"),
             TransactionState.Ended => CheckResult(run, transaction.Error),

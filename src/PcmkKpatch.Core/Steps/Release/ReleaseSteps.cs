@@ -45,7 +45,7 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
                 : "the token, which another version wrote, is free";
             // Journal this: if the node crashes now, it has not released anything.
             run = run with { TokenRelease = TokenRelease.WaitsToHalt };
-            return WaitForYou(run, IdlePoll, $"{run.Reason}. The rollout is halted as soon as {until}");
+            return WaitForYou(run, IdlePoll, new($"{run.Reason}. The rollout is halted as soon as {until}"));
         }
 
         return EndRun(run, token);

@@ -20,7 +20,7 @@ internal static class SelfCheck
     /// <summary>Downloads the metadata if dnf has none.</summary>
     public static void FillMetadata(string release)
     {
-        if (RebootReader.IsCacheEmpty(ReadMetadata(release).Unknown) && Attempt.Run(Dnf.FillCache) is null)
+        if (ReadMetadata(release).IsMissing && Attempt.Run(Dnf.FillCache) is null)
             s_metadata = null;
     }
 

@@ -49,7 +49,7 @@ internal static class QuarantineCommand
         foreach (var own in unpublished)
             Terminal.Print($"{own.Patch} (build {own.BuildId}): {host.Node} crashed with it, not published yet");
         if (FindUnreadable(ours) is { } issue)
-            return Terminal.Refuse(NodeState.JoinRemedy(issue.Why, issue.Remedy));
+            return Terminal.Refuse(new RequiredAction(issue.Why, issue.Remedy).ToString());
         if (quarantines.Count + unpublished.Count == 0)
             Terminal.Print("no patch is quarantined");
         return Exit.NothingToDo;

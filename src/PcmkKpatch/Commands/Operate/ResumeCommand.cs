@@ -68,7 +68,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
         if (AgentChecks.FindWhyStopped(config) is { } stopped)
             Terminal.Print($"But {stopped.Why}. Type: {stopped.Command}");
         else if (FindWrongParameter(config) is { } wrong)
-            Terminal.Print(NodeState.JoinRemedy($"But no run starts: {wrong.Why}", $"{wrong.Remedy}: {wrong.Command}"));
+            Terminal.Print($"But no run starts: {wrong.Why}. To do: {wrong.Remedy}: {wrong.Command}");
         // The next node is about to be drained, and a cleanup would delay its services.
         else if (isHalted && config.Agents is [var agent, ..])
             Terminal.Print($"After the rollout, clear old errors: pcs resource cleanup {agent.Whole.AsWord()}");

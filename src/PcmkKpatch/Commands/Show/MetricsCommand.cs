@@ -62,7 +62,9 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
             Journal = here.Journal,
             Last = Fact.Try(JournalFile.OfThisNode.ReadLast),
             Quarantined = Fact.Try(() => ProbationStore.List().Count),
-            ActionRequired = advice is null ? here.Stuck?.What ?? here.ActionRequired : FindRequiredAction(advice),
+            ActionRequired = advice is null
+                ? here.Stuck?.What ?? here.ActionRequired?.ToString()
+                : FindRequiredAction(advice),
             IsActionUnknown = advice?.IsUnknown == true,
             ClusterName = query?.Name ?? ClusterQuery.ReadStoredName(),
             Cluster = query is null

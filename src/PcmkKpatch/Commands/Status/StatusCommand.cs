@@ -67,7 +67,7 @@ internal sealed class StatusCommand(IKernel kernel, IHost host)
         var (view, here) = (query.View, query.Here);
         var advice = Adviser.Advise(query);
         var stored = Adviser.FindStoredProblems(query).Where(problem => problem != advice)
-            .Select(problem => NodeState.JoinRemedy(problem.Summary, problem.WhatToDo!));
+            .Select(problem => new RequiredAction(problem.Summary, problem.WhatToDo!).ToString());
         return new StatusReport
         {
             Cluster = query.Name,

@@ -72,7 +72,8 @@ internal sealed class StatusPage(Situation query, StatusReport report)
         var detail = _nodes.Find(node => node.Name == report.LocalNode)?.Detail;
         return ProgramOutputFile
             .ExplainWithLastRun(
-                [report.Summary, detail, query.Here.ActionRequired, report.LocalRun?.Why, .. report.Warnings])
+                [report.Summary, detail, query.Here.ActionRequired?.ToString(), report.LocalRun?.Why,
+                    .. report.Warnings])
             .Select(line => new LiveLine("Output", $"{report.LocalNode}: {line}"));
     }
 

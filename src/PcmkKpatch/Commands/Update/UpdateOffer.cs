@@ -132,7 +132,7 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
         {
             null => plan.When.Summary,
             { } issue when ScheduleChecks.IsOfTimetable(issue.Id) => plan.When.Summary,
-            { } issue => NodeState.JoinRemedy($"not yet, because {issue.Why}", issue.Remedy),
+            { } issue => new RequiredAction($"not yet, because {issue.Why}", issue.Remedy).ToString(),
         };
     }
 

@@ -69,7 +69,7 @@ internal sealed record UpdateReport
     {
         if (End == UpdateEnd.Unknown)
         {
-            Terminal.Warn(WhatToDo is null ? Summary : NodeState.JoinRemedy(Summary, WhatToDo));
+            Terminal.Warn(WhatToDo is null ? Summary : new RequiredAction(Summary, WhatToDo).ToString());
             return;
         }
 

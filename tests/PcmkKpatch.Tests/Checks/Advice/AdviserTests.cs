@@ -200,7 +200,7 @@ public sealed partial class AdviserTests
             With(Token.Parked("n1", "run-1", "boot", s_now, "oops")),
             "^n1 is parked: services are down. .*: oops$",
             "^only n1 can run them. .* on n1: pcmk-kpatch abort$",
-            s_here with { WorkerAlive = true, ActionRequired = Outage("n1") });
+            s_here with { WorkerAlive = true, ActionRequired = Core.Stored.JoinedText.Read(Outage("n1")) });
         // It has just been parked, or its text was too long.
         foreach (var state in (string[])["parked", "parked: oops. To do: on n2, see: journalctl -k -b. Bri..."])
             Says(With(s_parked, Published("kpatch-state", state)), "^n2 is parked: oops$", Reboot);
@@ -268,7 +268,7 @@ public sealed partial class AdviserTests
     [Test]
     public void a_run_that_needs_you_is_reported_on_its_node()
     {
-        var here = s_here with { WorkerAlive = true, ActionRequired = "the worker cannot continue: crm_mon" };
+        var here = s_here with { WorkerAlive = true, ActionRequired = new("the worker cannot continue: crm_mon") };
 
         Says(With(s_own), "^n1: action required: the worker cannot continue", "then continues by itself$", here);
         Says(With(s_own), @$"^n1 is being patched \(since {s_own.Since}\)$", null, here with { ActionRequired = null });
@@ -281,7 +281,7 @@ public sealed partial class AdviserTests
         var run = s_here with { Journal = new JournalEntry(Views.Run with { Phase = Phase.Drain }) };
         var damaged = s_here with { Journal = new JournalEntry(null, "the journal is damaged") };
         var waiting = s_here with { Journal = new JournalEntry(Views.Run with { Phase = Phase.Acquire }) };
-        var crashing = run with { ActionRequired = "the worker keeps crashing: oops. To do: end the standby" };
+        var crashing = run with { ActionRequired = new("the worker keeps crashing: oops", "end the standby") };
         const string StartWorker = "systemctl start pcmk-kpatch-run";
         Says(With(s_own), "n1 has an unfinished run but no worker", StartWorker, run);
         Says(s_cluster, "n1 has an unfinished run but no worker", StartWorker, run);
@@ -334,7 +334,7 @@ public sealed partial class AdviserTests
             s_cluster,
             "^n1: action required: the patch is damaged$",
             "^install it again$",
-            s_here with { ActionRequired = "the patch is damaged. To do: install it again" });
+            s_here with { ActionRequired = new("the patch is damaged", "install it again") });
         Says(
             With(Token.Free, Published("kpatch-state", "action-required: the patch is damaged")),
             "n2: action required: the patch is damaged",

@@ -303,7 +303,7 @@ public sealed partial class ReplicaEvidenceTests
 
     private sealed class Sources(string parameters = "") : ForwardingForecast(null!), IReplicas
     {
-        private static readonly ToolFailedException s_failure = new("the tool", null, IReplicas.CannotBeStarted);
+        private static readonly ToolFailedException s_failure = new("the tool", null, "none") { IsMissing = true };
 
         /// <summary>Null if the tool fails, as for the next two.</summary>
         public ReplicaState[]? Shown { get; init; }

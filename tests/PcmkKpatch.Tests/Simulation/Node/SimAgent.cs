@@ -120,9 +120,9 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
 
     string? IAgentNode.FindStuckWorker() => IsWorkerStuck ? "the worker hangs" : null;
 
-    string? IAgentNode.ReadRequiredAction() => node.Runtime.RequiredAction;
+    RequiredAction? IAgentNode.ReadRequiredAction() => node.Runtime.Action;
 
-    void IAgentNode.ClearRequiredAction() => node.Runtime.RequiredAction = null;
+    void IAgentNode.ClearRequiredAction() => node.Runtime.Action = null;
 
     void IAgentNode.StartWorker(bool isByHand)
     {

@@ -8,7 +8,9 @@ internal sealed class SimRuntime
     public NoticeLog Sent => field ??= new(() => _sent, _ => { });
 
     /// <summary>Why the administrator must act, or null.</summary>
-    public string? RequiredAction { get; set; }
+    public RequiredAction? Action { get; set; }
+
+    public string? RequiredAction => Action?.ToString();
 
     public BanNote? BanNote { get; set; }
 

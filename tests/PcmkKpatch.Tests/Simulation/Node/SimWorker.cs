@@ -172,9 +172,9 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
         return NotifyFailure;
     }
 
-    void INotifier.RequireAction(string why) => node.Runtime.RequiredAction = why;
+    void INotifier.RequireAction(RequiredAction action) => node.Runtime.Action = action;
 
-    void INotifier.ClearRequiredAction() => node.Runtime.RequiredAction = null;
+    void INotifier.ClearRequiredAction() => node.Runtime.Action = null;
 
     void IWorkerLog.Step(StepResult step, Notice? notice) => Log("says:", step.Message);
 

@@ -110,7 +110,7 @@ public sealed class StatusPageTests
     private static string WaitingFor(Token token)
     {
         var issue = TokenChecks.Check(token, Parameters.Defaults, new Moment(s_now, TimeSpan.Zero)).Single();
-        return NodeState.RequireAction(NodeState.JoinRemedy(issue.Why, issue.Remedy), issue.Id).ToAttribute();
+        return NodeState.RequireAction(new RequiredAction(issue.Why, issue.Remedy).ToString(), issue.Id).ToAttribute();
     }
 
     private static Situation WithQuarantine(Situation query) => query with

@@ -1,0 +1,20 @@
+namespace PcmkKpatch.Core.Stored;
+
+/// <summary>
+/// 0.3.0 stores why you must act, and what to do, only as one text: in the file action-required, in the attribute
+/// kpatch-state, and as the fence warning of a run.
+/// </summary>
+public static class JoinedText
+{
+    public static RequiredAction Read(string text)
+    {
+        var parts = text.Split(RequiredAction.Separator, 2);
+        var id = parts[0].Split(' ')[^1] is ['(', .. var name, ')'] && name.Contains('.', StringComparison.Ordinal)
+            ? name
+            : null;
+        return new(parts[0], parts.ElementAtOrDefault(1), id)
+        {
+            IsParked = NodeState.Parse(text).RunPhase == Phase.Parked,
+        };
+    }
+}
