@@ -52,10 +52,15 @@ internal sealed class CommandLineTests : IDisposable
         Assert.That((answer.ExitCode, answer.Errors), Is.EqualTo((0, "")), answer.ToString());
         Assert.That(
             answer.Output,
-            Does.StartWith($"kernel.no-patches\nSays     {Catalogue.Find("kernel.no-patches").Why}\n")
+            Does.StartWith("kernel.no-patches\nSays     no package contains live patches for KERNEL\n")
                 .And.Contain("Effect   it is a warning").And.Contain("pcmk-kpatch update"));
         Assert.That(_box.Left(), Is.Empty);
     }
+
+    [TestCase("check", "--explain")]
+    [TestCase("check", "--explain", "kpatch.unguarded")]
+    public void an_explanation_has_no_braces(params string[] words) =>
+        Assert.That(_box.Verb(words).Output, Does.Contain("because …").And.Not.Contain("{"));
 
     [Test]
     public void without_an_id_all_issues_are_listed() => Assert.That(

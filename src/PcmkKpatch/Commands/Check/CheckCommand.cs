@@ -56,9 +56,9 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
             var command = new CheckCommand(ports, snapshot, progress);
             var awaited = clock.Elapsed < CheckWait.Longest ? CheckWait.FindAwaited(ports.Cluster, snapshot) : [];
             if (awaited.Count == 0)
-                return command.Report();
+                return command.Report(isEarly: false);
             if (text is not null && !awaited.SequenceEqual(before))
-                text.PrintKnown(command.Report(), before = awaited);
+                text.PrintKnown(command.Report(isEarly: true), before = awaited);
             progress.Show($"waiting until these nodes have checked themselves: {string.Join(", ", awaited)}");
             return null;
         }
@@ -78,11 +78,12 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
         var view = plan.View!;
         var ofCluster = CheckCluster(ports, Fact.Try(snapshot.Config), view);
         var published = Flatten(NodePlanner.ReadFindings(view, withThisNode: true));
-        var all = Join([.. ofCluster, .. plan.FindAll(GateLevel.Warn), .. published], view);
+        var all = Join([.. ofCluster, .. plan.FindAll(GateLevel.Warn), .. published], view, isShown: _ => true);
         return [.. all.Where(issue => issue.Severity != Severity.Note)];
     }
 
-    private CheckReport Report()
+    // An early report has no finding of a single node. It would be shown again, when other nodes have found the same.
+    private CheckReport Report(bool isEarly)
     {
         var view = Fact.Try(() => ports.Cluster.Read()).OrNull();
         var config = Fact.Try(snapshot.Config);
@@ -95,7 +96,8 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
         var host = SelfCheck.ReadHost(ports, policy);
         var own = SelfCheck.Find(ports, policy, host, SelfCheck.ReadNextView(ports, policy))
             .Select(issue => new Finding(issue, view?.LocalNode, IsFixedThere: true));
-        return Report(view, others, Join([.. ofCluster, .. ofPlan, .. own, .. Flatten(others)], view));
+        List<Finding> found = [.. ofCluster, .. ofPlan, .. own, .. Flatten(others)];
+        return Report(view, others, Join(found, view, isShown: finding => !isEarly || finding.Node is null));
     }
 
     private static List<Finding> CheckCluster(NodePorts ports, Fact<ClusterConfig> config, ClusterView? view)
@@ -134,10 +136,10 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
     private static IEnumerable<Finding> Flatten(Dictionary<string, NodeFindings> published) => published.SelectMany(
         node => node.Value.Issues.Select(issue => new Finding(issue, node.Key, IsFixedThere: true)));
 
-    private static IReadOnlyList<Issue> Join(List<Finding> found, ClusterView? view)
+    private static IReadOnlyList<Issue> Join(List<Finding> found, ClusterView? view, Func<Finding, bool> isShown)
     {
         var list = new FindingList(view?.Nodes ?? []);
-        return list.Join(list.WithoutEffects(found, found), view?.LocalNode);
+        return list.Join(list.WithoutEffects(found.Where(isShown), found), view?.LocalNode);
     }
 
     // The nodes publish their packages one after the other, at a monitor after their first self-check.

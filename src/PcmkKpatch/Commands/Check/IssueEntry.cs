@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace PcmkKpatch.Commands;
 
 /// <summary>pcmk-kpatch check --explain: what an issue means. pcmk-kpatch-issues(7) has the same entries.</summary>
-internal static class IssueEntry
+internal static partial class IssueEntry
 {
     private const int Indent = 9;
 
@@ -11,7 +13,7 @@ internal static class IssueEntry
         if (typed is null)
         {
             foreach (var kind in Catalogue.All)
-                Terminal.Print($"{kind.Id,-30} {kind.Why}");
+                Terminal.Print($"{kind.Id,-30} {Fill(kind.Why)}");
             return Exit.NothingToDo;
         }
 
@@ -25,7 +27,7 @@ internal static class IssueEntry
 
         Terminal.Print(id);
         foreach (var (head, text) in Of(Catalogue.Find(id)))
-            TerminalText.WriteWrapped(Console.Out, head, text, Indent);
+            TerminalText.WriteWrapped(Console.Out, head, head == "More" ? text : Fill(text), Indent);
         return Exit.NothingToDo;
     }
 
@@ -41,6 +43,18 @@ internal static class IssueEntry
         foreach (var paragraph in Explanations.Find(kind.Id))
             yield return ("More", paragraph);
     }
+
+    // As in a manual: a name is in capitals. What stands for a part of a sentence has no name.
+    private static string Fill(string text) => text is "{remedy}" or "{command}"
+        ? "see the message"
+        : Placeholder().Replace(text, found => found.Groups[1].Value switch
+        {
+            "reason" or "why" or "remedy" or "command" or "problem" or "what" or "text" or "hint" => "…",
+            var name => name.ToUpperInvariant(),
+        });
+
+    [GeneratedRegex(@"\{(\w+)\}")]
+    private static partial Regex Placeholder();
 
     private static string DescribeEffect(IssueKind kind)
     {

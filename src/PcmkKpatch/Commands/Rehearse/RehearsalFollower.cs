@@ -60,16 +60,26 @@ internal sealed class RehearsalFollower(
         foreach (var node in request.Nodes)
         {
             var state = NodeState.Parse(view.Node(node)?.State ?? "");
-            if (_progress.OutcomeOn(node) is { } outcome)
-                Show(node, RehearsedNode.Of(node, outcome).Ended);
+            if (_progress.OutcomeOn(node) is not null)
+                Show(node, "has ended");
             else if (IsNews(state))
-                Show(node, state.ToString());
+                Show(node, Describe(state));
         }
     }
 
-    // A good result without an outcome is that of an earlier run or rehearsal.
+    private static string Describe(NodeState state) => state switch
+    {
+        { Text.Length: > 0, RunPhase: null } => NodeState.WithoutRemedy(state.Text),
+        { RunPhase: Phase.Gate or Phase.BeforeDrain or Phase.Standby or Phase.Drain } => "is being drained",
+        { RunPhase: Phase.BeforeReturn or Phase.Unstandby or Phase.Confirm } => "returns to service",
+        { RunPhase: Phase.Parked } => "is parked",
+        { RunPhase: null } => state.Word,
+        _ => "is being watched",
+    };
+
+    // The report has each result. And one without an outcome is that of an earlier run or rehearsal.
     private static bool IsNews(NodeState state) => state.Word is not ("" or "idle" or "due")
-        && !state.IsWaitingForPermission && EnumText.Parse<Verdict>(state.Word)?.IsSuccessOrRehearsed() != true;
+        && !state.IsWaitingForPermission && (state.RunPhase is not null || EnumText.Parse<Verdict>(state.Word) is null);
 
     private void Show(string node, string what)
     {

@@ -47,8 +47,8 @@ internal sealed record RehearsalReport
             Print("  Moved", string.Join(", ", node.Moved.Select(move => $"{move.Resource} to {move.Node}")));
         if (node.Stopped.Count > 0)
             Print("  Stopped", $"{string.Join(", ", node.Stopped)}: ran nowhere while the node was drained");
-        if (node.Moved.Count + node.Stopped.Count > 0)
-            Print("  Back", node.Back.Count > 0 ? string.Join(", ", node.Back) : "nothing");
+        if (node.Back.Count > 0)
+            Print("  Back", string.Join(", ", node.Back));
         foreach (var warning in node.Warnings)
             Print("  Warning", warning);
     }

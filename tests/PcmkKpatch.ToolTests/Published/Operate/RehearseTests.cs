@@ -46,9 +46,8 @@ internal sealed partial class RehearseTests : IDisposable
             Does.Match(
                 "^this drains n2, then n3, then n1\\. Interruptions: 1 of db, 1 of pinned, 1 of stack, 1 of web\\. "
                     + "Each node .*, and no patch is loaded\nrehearsal [0-9a-f]{12} has begun\n"));
-        Assert.That(
-            answer.Output,
-            Does.Match(@"\n +\d+ s  n2  rehearsed, drained in 12\.3 s, back in service after 4\.0 s: well\n"));
+        Assert.That(answer.Output, Does.Match(@"\n +\d+ s  n2  has ended\n"));
+        Assert.That(answer.Output.Split("drained in 12.3 s"), Has.Length.EqualTo(4), "once for each node");
         Assert.That(
             answer.Output,
             Does.Contain(
@@ -71,7 +70,7 @@ internal sealed partial class RehearseTests : IDisposable
         Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
         Assert.That(
             answer.Errors,
-            Does.StartWith("this drains n2. No service is interrupted. ").And.Contain(" s  n2  rehearsed"));
+            Does.StartWith("this drains n2. No service is interrupted. ").And.Contain(" s  n2  has ended"));
         using var report = JsonDocument.Parse(answer.Output);
         var root = report.RootElement;
         Assert.That((Text(root, "outcome"), root.GetProperty("nodes").GetArrayLength()), Is.EqualTo(("rehearsed", 1)));
@@ -239,7 +238,7 @@ internal sealed partial class RehearseTests : IDisposable
         Assert.That(answer.Output, Does.Contain("Rehearse it was cancelled\n\nn1:      did not take part\n"));
         Assert.That(
             answer.Output,
-            Does.Contain(" s  n3  drain rehearsal\n").And.Not.Contain("token.missing"),
+            Does.Contain(" s  n3  is being drained\n").And.Not.Contain("token.missing"),
             "a rehearsal needs no permission");
     }
 

@@ -35,19 +35,31 @@ internal sealed partial class CheckTests
         Assert.That(output.Split("end-of-life.unknown"), Has.Length.EqualTo(2));
     }
 
-    private void HaveNewAgents()
+    [Test]
+    public void a_warning_that_the_awaited_nodes_share_is_shown_once()
     {
-        HaveHealthyNodes(silentAnswers: 6);
+        HaveNewAgents(Catalogue.ClockUnsynchronized.With());
+        _box.Tool("timedatectl", "echo no");
+
+        var output = Check().Output;
+
+        Assert.That(output, Does.StartWith("Waiting ").And.Contain("n1, n2, n3: "));
+        Assert.That(output.Split("clock.unsynchronized"), Has.Length.EqualTo(2), output);
+    }
+
+    private void HaveNewAgents(params Issue[] found)
+    {
+        HaveHealthyNodes(silentAnswers: 6, found);
         var document = _cib.Xml;
         foreach (var operation in document.Descendants("lrm_rsc_op"))
             operation.SetAttributeValue("last-rc-change", DateTimeOffset.UtcNow.ToUnixTimeSeconds());
         document.Save(_cib.Path);
     }
 
-    // The nodes have no findings, but publish that only after attrd has been asked that often.
-    private void HaveHealthyNodes(int silentAnswers)
+    // The nodes publish their findings only after attrd has been asked that often.
+    private void HaveHealthyNodes(int silentAnswers, params Issue[] found)
     {
-        var nothing = new NodeFindings(DateTimeOffset.UtcNow, []).Text;
+        var findings = new NodeFindings(DateTimeOffset.UtcNow, found).Text;
         _cib.Token = null;
         Want("allow_stranded=pinned\npatch=package\n");
         _box.Tool(
@@ -55,7 +67,7 @@ internal sealed partial class CheckTests
             $"""
             case $* in *kpatch-findings*) echo >>/run/asked;; *) exit 6;; esac
             [ $(wc -l </run/asked) -gt {silentAnswers} ] || exit 6
-            for node in n2 n3; do echo "name=\"kpatch-findings\" host=\"$node\" value=\"{nothing}\""; done
+            for node in n2 n3; do echo "name=\"kpatch-findings\" host=\"$node\" value=\"{findings}\""; done
             """);
     }
 }
