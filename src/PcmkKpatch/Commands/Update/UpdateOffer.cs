@@ -66,6 +66,9 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
 
     public void Print(UpdateProposal proposal, UpdateRequest request)
     {
+        // They come first, so that nothing stands between the facts and the question.
+        foreach (var (head, text) in ListWarnings(warnings, request.IsUndo))
+            Write(head, text);
         if (!request.AsksForHook)
             PrintPackages(proposal);
         foreach (var (head, text) in proposal.Remarks)
@@ -77,6 +80,12 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
         else
             Write("Next", "the other nodes ask their dnf. Only one that has something to change leaves the cluster");
     }
+
+    /// <summary>You type an undo in an incident. That is no time to fix the setup, so it gets one line.</summary>
+    public static IEnumerable<(string Head, string Text)> ListWarnings(IReadOnlyList<Issue> warnings, bool isUndo) =>
+        isUndo && warnings.Count > 0
+            ? [("Warnings", $"{warnings.Count}, which do not prevent the undo. See: pcmk-kpatch check")]
+            : warnings.SelectMany(issue => issue.Lines("Warning"));
 
     private static void PrintPackages(UpdateProposal proposal)
     {
@@ -118,8 +127,6 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
             Write("Takes", PlanText.DescribeTime(plan));
         Write("When", proposal.When);
         Write("Note", NoEarlyReturn);
-        foreach (var (head, text) in warnings.SelectMany(issue => issue.Lines("Warning")))
-            Write(head, text);
     }
 
     private string DescribeStart(UpdateRequest request, Policy policy)
