@@ -227,7 +227,7 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         {
             PatchChoice.Found found => answer with { Module = found.Module with { Package = package.ToString() } },
             PatchChoice.Unusable bad => answer with { Issue = bad.Why with { Why = $"{package}: {bad.Why.Why}" } },
-            _ => throw new InvalidOperationException($"{path}: neither read nor refused"),
+            PatchChoice.None => throw new InvalidOperationException($"{path}: neither read nor refused"),
         };
     }
 

@@ -22,12 +22,8 @@ public sealed record PatchModule(string Path, string Name, string BuildId, strin
 }
 
 /// <summary>The patch to load, or why there is none.</summary>
-public abstract record PatchChoice
+public closed record PatchChoice
 {
-    private PatchChoice()
-    {
-    }
-
     public sealed record Found(PatchModule Module) : PatchChoice;
 
     /// <summary>There is no patch for this kernel. That is no error.</summary>

@@ -97,7 +97,7 @@ internal sealed class NodeRun(NodePorts ports, Func<Moment> clock)
             Outcome.Returning(var run) => Enter(run, FindNextPhase(run, Phase.Soak)),
             Outcome.Parking(var run) => Follow(ChooseWayToPark(run)),
             Outcome.Failed(var run, var verdict, var reason) => Follow(ChooseWayBack(run, verdict, reason)),
-            _ => ((Outcome.Staying)outcome).Step,
+            Outcome.Staying(var result) => result,
         };
         return outcome.Message is { } message ? step with { Message = message } : step;
     }

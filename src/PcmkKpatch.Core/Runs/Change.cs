@@ -8,7 +8,7 @@ namespace PcmkKpatch.Core.Runs;
 [JsonDerivedType(typeof(RunHook), "run-hook")]
 [JsonDerivedType(typeof(BootKernel), "boot-kernel")]
 [JsonDerivedType(typeof(LoadPatch), "load-patch")]
-public abstract record Change
+public closed record Change
 {
     /// <summary>The node leaves the cluster for it. So it is drained, whatever the parameter drain says.</summary>
     internal abstract bool LeavesCluster { get; }
@@ -62,7 +62,7 @@ public enum DefaultKernel
 /// <param name="Id">The id of the request.</param>
 /// <param name="Packages">How many packages are known to change.</param>
 /// <param name="HasPacemaker">Pacemaker may be among them.</param>
-public abstract record UpdateChange(string Id, int Packages, bool HasPacemaker) : Change
+public closed record UpdateChange(string Id, int Packages, bool HasPacemaker) : Change
 {
     internal override bool LeavesCluster => true;
 

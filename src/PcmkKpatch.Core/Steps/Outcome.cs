@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Core.Steps;
 
 /// <summary>What one try of a phase has found. NodeRun decides from it which phase follows.</summary>
-internal abstract record Outcome
+internal closed record Outcome
 {
     /// <summary>What the log says about this step. Null for what the next phase, or the wait, says by itself.</summary>
     public string? Message { get; init; }
