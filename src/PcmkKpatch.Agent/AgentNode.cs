@@ -18,6 +18,8 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
 
     public bool HasJournal => File.Exists(Paths.Journal);
 
+    public bool HasRuns => File.Exists(Paths.Last);
+
     public bool HasOldFiles => FirstReleaseFiles.AreLeft;
 
     public TimeSpan TimeSinceStart => AgeOf(Paths.Parameters);
@@ -31,6 +33,8 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
     private static string ByHand => $"{Caller.Name}{WorkerUnit.ByHand}";
 
     public StoredCib ReadCib() => CibOnDisk.Read();
+
+    public KernelView ReadKernel() => sys.ReadBriefly();
 
     // To ask the boot loader would take longer than all the rest.
     public (KernelView Kernel, IReadOnlyList<DueTask> Due) ReadDue(Policy policy)

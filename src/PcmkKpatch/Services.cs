@@ -75,7 +75,8 @@ internal sealed class Services
         Software: new ClusterSoftware(),
         Halts: new CibHalts(),
         Setup: new NodeSetup(),
-        Candidates: new Candidates());
+        Candidates: new Candidates(),
+        Reports: new Reports());
 
     private static TimeSpan Uptime() => ThisHost.Now().Uptime;
 }

@@ -42,6 +42,9 @@ internal static class Paths
     /// <summary>Since when this node has its kernel, patches, cluster software and packages.</summary>
     public const string FirstSeen = State + "/first-seen";
 
+    /// <summary>What lasts of this node's report. The agent publishes it again while no worker runs.</summary>
+    public const string Report = State + "/report";
+
     /// <summary>What other programs have printed about their failures. It never leaves this node.</summary>
     public const string Output = State + "/output";
 
@@ -103,6 +106,9 @@ internal static class Paths
 
     /// <summary>The node attributes as they were last published.</summary>
     public const string Published = Runtime + "/published";
+
+    /// <summary>The process id of attrd, and the report that it has got last.</summary>
+    public const string SentReport = Runtime + "/report";
 
     /// <summary>A hash of each published history that is copied to <see cref="Summaries"/>.</summary>
     public const string Copied = Runtime + "/copied";

@@ -12,7 +12,15 @@ internal sealed class NodePublisher(IHost host) : IPublisher
     public NodeState ReadState() =>
         NodeState.Parse(NodeAttributes.Read(AttributeNames.State).GetValueOrDefault(host.Node, ""));
 
-    public void Forget() => NodeAttributes.Forget();
+    public NodeReport? ReadKeptReport() => ReportAttribute.ReadKept();
+
+    public void PublishReport(NodeReport report) => ReportAttribute.Publish(report);
+
+    public void Forget()
+    {
+        NodeAttributes.Forget();
+        ReportAttribute.Forget();
+    }
 
     public void NoteRestart()
     {

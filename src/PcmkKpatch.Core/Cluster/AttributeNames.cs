@@ -11,6 +11,9 @@ public static class AttributeNames
     /// </summary>
     public const string Progress = "kpatch-progress";
 
+    /// <summary>What the node has, is getting and is doing, as facts for the other nodes. Private, too.</summary>
+    public const string Report = "kpatch-report";
+
     /// <summary>What the node found when it last checked itself. Private, too.</summary>
     public const string Findings = "kpatch-findings";
 

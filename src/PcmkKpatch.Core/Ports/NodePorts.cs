@@ -26,4 +26,5 @@ public sealed record NodePorts(
     IClusterSoftware Software,
     IHalts Halts,
     ISetup Setup,
-    ICandidates Candidates);
+    ICandidates Candidates,
+    IReports Reports);

@@ -51,6 +51,10 @@ public sealed class Work(params Change[] changes)
     /// <inheritdoc cref="BootKernel.IsRequested"/>
     public bool IsRebootRequested => Find<BootKernel>() is { IsRequested: true };
 
+    /// <inheritdoc cref="BootKernel.PatchesBefore"/>
+    public IReadOnlyList<string> PatchesBefore =>
+        Find<BootKernel>()?.PatchesBefore.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+
     /// <summary>The boot loader starts the old kernel by default, although the run was to replace it.</summary>
     public bool KeepsOldKernel => Find<BootKernel>() is { DefaultKernel: not DefaultKernel.New };
 

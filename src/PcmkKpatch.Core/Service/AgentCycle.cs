@@ -64,6 +64,8 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
         });
         if (failure is not null)
             node.Warn(failure);
+        // It may carry services with a change, although the agent never starts here again.
+        PublishReport(node.ReadKernel, due: null);
     }
 
     /// <param name="policy">The agent's parameters.</param>
@@ -82,8 +84,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
         var (kernel, due) = node.ReadDue(policy);
         var seen = new MonitorView(policy, cib, kernel, due, rehearsals);
         // A worker publishes everything itself.
-        if (!workerRuns)
-            Publish(seen);
+        var needsWorkerToReport = !workerRuns && !Publish(seen);
         StartSelfCheckIfDue(cib.Token);
         ReportOtherRun(cib.Token, policy, isHolderOffline);
         // A worker that hangs cannot report it. Its node may be in standby, and all other nodes wait for it.
@@ -93,7 +94,8 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
             return YouMustAct;
         }
 
-        if (!workerRuns && WorkerStart.IsNeeded(node, seen) && TryStartWorker() is { } failure)
+        var needsWorker = needsWorkerToReport || (!workerRuns && WorkerStart.IsNeeded(node, seen));
+        if (needsWorker && TryStartWorker() is { } failure)
             return failure;
         // Only the node that has the problem shows it in "pcs status". Those that wait for it are healthy.
         var hasOwnProblem = node.ReadRequiredAction() is { } action && !Blame.IsOfOtherNode(action.IssueId);
@@ -115,8 +117,10 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
             node.Warn($"the failed actions of the agent were not cleaned up: {failure}");
     }
 
-    private void Publish(MonitorView seen)
+    // Returns false if only a worker can make the report: it can read the records of the runs.
+    private bool Publish(MonitorView seen)
     {
+        var isKept = PublishReport(() => seen.Kernel, OwnReport.KindsOf(seen.Due.Where(one => one.Unusable is null)));
         var rehearsed = seen.Rehearsals is { } done ? RehearsalOutcome.TextToPublish(done, seen.Cib.Rehearsal) : null;
         try
         {
@@ -127,6 +131,23 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
         {
             node.Warn($"the state of this node was not published to the cluster: {e.Message}");
         }
+
+        return isKept || !node.HasRuns;
+    }
+
+    // Returns false if no earlier report is kept. Only the worker knows what a run is getting.
+    private bool PublishReport(Func<KernelView> readKernel, DueKinds? due)
+    {
+        if (Fact.Try(publisher.ReadKeptReport).OrNull() is not { } kept)
+            return false;
+        var failure = Attempt.Run(() =>
+        {
+            if (!node.HasJournal && !node.IsWorkerRunning)
+                publisher.PublishReport(kept.With(readKernel()) with { Due = due });
+        });
+        if (failure is not null)
+            node.Warn($"the report of this node was not published to the cluster: {failure}");
+        return true;
     }
 
     // A node that hangs in its run, or does not return from its reboot, cannot report it. Neither can one that has

@@ -18,6 +18,9 @@ public interface IAgentNode
     /// <summary>A run has not ended, or its journal is damaged.</summary>
     bool HasJournal { get; }
 
+    /// <summary>A run has ended on this node.</summary>
+    bool HasRuns { get; }
+
     /// <summary>An older version has left files, which a worker must convert.</summary>
     bool HasOldFiles { get; }
 
@@ -35,6 +38,8 @@ public interface IAgentNode
 
     /// <summary>Does not throw.</summary>
     StoredCib ReadCib();
+
+    KernelView ReadKernel();
 
     (KernelView Kernel, IReadOnlyList<DueTask> Due) ReadDue(Policy policy);
 

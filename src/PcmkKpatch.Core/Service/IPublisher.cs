@@ -31,6 +31,12 @@ public interface IPublisher
     /// <param name="inBackground">Do not wait for attrd. A later text never overtakes this one.</param>
     void PublishProgress(string text, bool inBackground);
 
+    /// <summary>What <see cref="NodeReport.Lasting"/> was in the last report. Null if there is none.</summary>
+    NodeReport? ReadKeptReport();
+
+    /// <inheritdoc cref="IReports.Publish"/>
+    void PublishReport(NodeReport report);
+
     /// <summary>Publishes this node's last runs, unless the CIB has them.</summary>
     void PublishHistory();
 

@@ -7,6 +7,7 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
     private static readonly TimeSpan s_shortestVisible = TimeSpan.FromMilliseconds(250);
 
     private readonly IPublisher _publisher = worker.Publisher;
+    private readonly WorkerReport _report = new(ports);
     private StepResult? _unpublished;
     private bool _isHistoryPublished;
     private bool _isFailurePublished;
@@ -22,10 +23,12 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
     public void Publish(StepResult step)
     {
         MayShowRun |= step.Run is { Phase: not Phase.Acquire };
+        // The report comes first. The next node begins when it sees the state.
+        Try(() => _report.Publish(step, IsVisible(step) ? FindRunning(step) : null));
         // The cluster is stopped on this node.
         if (step.Run?.Update is { IsAway: true })
             return;
-        // The history comes first. A node that sees that this one is patched must also find its run.
+        // A node with 0.3.0 that sees that this one is patched must also find its run.
         Try(() => PublishRecords(step));
         Try(() => PublishState(step));
         Try(() => PublishProgress(step));
@@ -55,6 +58,7 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
         }
         else if (ports.Host.ReadPolicy() is not null)
         {
+            Try(() => _report.PublishFailure(isReported));
             PublishAllIfIdle(NodeState.OfFailure(failure, isReported));
         }
     });
@@ -120,20 +124,23 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
         return _publisher.PublishAll(ports.Kernel.Read(), outcome, state, onlyIf: _publisher.IsIdle);
     }
 
-    // Publishes only what lasts long enough to be seen.
-    private void PublishProgress(StepResult step)
-    {
-        var isNewPhase = step.Run?.Phase != step.PreviousRun?.Phase;
-        var mayTakeLong = isNewPhase && step.Run is { Phase: Phase.Gate or Phase.Install or Phase.Load }
+    // Only what lasts long enough to be seen is published.
+    private static bool IsVisible(StepResult step) => !(step.After < s_shortestVisible) || MayTakeLong(step);
+
+    private static bool MayTakeLong(StepResult step) => step.Run?.Phase != step.PreviousRun?.Phase
+        && step.Run is { Phase: Phase.Gate or Phase.Install or Phase.Load }
             or { Phase: Phase.BeforeDrain or Phase.Drained or Phase.BeforeReturn or Phase.AfterReturn }
             or { Phase: Phase.Confirm, Policy.HealthCheck: not null };
-        if (step.After < s_shortestVisible && !mayTakeLong && !_isFailurePublished)
+
+    private void PublishProgress(StepResult step)
+    {
+        if (!IsVisible(step) && !_isFailurePublished)
             return;
         var progress = DescribeProgress(step);
         if (progress == _progress)
             return;
         // The next step begins at once, and does not wait for attrd. If this fails, status only lacks a detail.
-        _publisher.PublishProgress(progress, inBackground: mayTakeLong);
+        _publisher.PublishProgress(progress, inBackground: MayTakeLong(step));
         (_progress, _isFailurePublished) = (progress, false);
     }
 
@@ -141,15 +148,21 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
     {
         if (step.Progress is not { } progress)
             return "";
-        var run = step.Run!;
+        if (FindRunning(step)?.Countdown is { } countdown && progress.Text.Length > 0)
+            progress = progress with { Text = countdown.AppendTo(progress.Text) };
+        return progress.ToString();
+    }
+
+    private Activity.Running? FindRunning(StepResult step)
+    {
+        if (step is not { Progress: not null, Run: { } run })
+            return null;
         // If you change the parameter during the pause, the new value counts.
         var policy = run.Phase == Phase.Pause ? ports.Host.ReadPolicy() : null;
         var countdown = Countdown.Of(run with { Policy = policy ?? run.Policy }, worker.Process.Now);
         // The two clocks are not read at the same moment. That must not look like a new end.
         if (!((countdown?.End - _countdown?.End)?.Duration() < TimeSpan.FromSeconds(1)))
             _countdown = countdown;
-        if (_countdown is not null && progress.Text.Length > 0)
-            progress = progress with { Text = _countdown.AppendTo(progress.Text) };
-        return progress.ToString();
+        return new(run.Phase, _countdown);
     }
 }

@@ -24,6 +24,12 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     /// <summary>What was quarantined in this step, because the approved file rejects it.</summary>
     public IReadOnlyList<Quarantine> Rejected { get; init; } = [];
 
+    /// <summary>What is due on the node. Null if this step has not looked.</summary>
+    public DueKinds? Due { get; init; }
+
+    /// <summary>The id of the issue that refuses the smallest work that is due. The state may name another.</summary>
+    public string? Obstacle { get; init; }
+
     /// <summary>The run before the step. Null if there was none.</summary>
     public Run? PreviousRun { get; init; }
 

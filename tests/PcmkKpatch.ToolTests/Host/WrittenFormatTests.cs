@@ -122,8 +122,10 @@ internal sealed class WrittenFormatTests
         [$"files/summaries-{NodeSummaries.KnownFormat}"] = WriteSummaries,
         ["cluster/quarantine-1"] = () =>
             [new Quarantine("n1", Boot, "kpatch_1", "abcdef", s_now).Text, Quarantine.Cleared],
-        ["names-4"] = WriteNames,
+        ["names-5"] = WriteNames,
         ["cluster/kpatch-state-3"] = WriteStates,
+        // The file "report" has this format, too.
+        ["cluster/kpatch-report-1"] = WriteReports,
         ["cluster/kpatch-since-1"] = () => [s_seen.Text],
         ["cluster/kpatch-rehearsed-1"] = () => [s_rehearsed.ToString()],
         ["cluster/kpatch-reboot-2"] = () =>
@@ -285,6 +287,31 @@ internal sealed class WrittenFormatTests
             NodeState.After(s_run with { Verdict = Verdict.Refused, RefusedBy = "fencing.recent", Reason = "why" }),
         ];
         return [.. Words<Phase>(), .. Words<Verdict>(), .. states.Select(state => state.ToAttribute())];
+    }
+
+    private static IEnumerable<string> WriteReports()
+    {
+        var full = new NodeReport(new Possession("6.1", ["kpatch_1", "other"], "u1", IsUndo: true))
+        {
+            Getting = s_subject with { Update = "u2" },
+            IsSoakOwed = true,
+            Tried = new(["n2", "n3"], s_subject with { Update = "u1" }, ["db", Odd], "0123abcd"),
+            Had = ["kpatch_0"],
+            Returned = s_now,
+            Due = Enum.GetValues<DueKinds>().Aggregate((all, kind) => all | kind),
+            Doing = new Activity.Running(Phase.Soak, new(TimeSpan.FromMinutes(1), s_now)),
+            Product = "0.4.0",
+        };
+        var plain = new NodeReport(new Possession("6.1", []));
+        NodeReport[] all =
+        [
+            full,
+            plain,
+            plain with { Due = DueKinds.None, Doing = new Activity.Waiting("schedule.window") },
+            plain with { Doing = new Activity.NeedsYou("token.missing") },
+        ];
+        Assert.That(all.Select(one => NodeReport.Parse(one.Text)?.Text), Is.EqualTo(all.Select(one => one.Text)));
+        return all.Select(report => report.Text);
     }
 
     // Nodes compare their digests, so the way to compute it is a part of the format.

@@ -41,6 +41,7 @@ internal sealed class PatchSteps(RunContext context) : ChangeSteps(context)
             return patch.InForce ? GoToNext(run) : WaitForTransition(run, patch);
         }
 
+        OwnReport.AnnounceChange(Ports, run);
         if (Stops.FindInAnyPhase(run) is { } stop)
             return Fail(run, stop);
         if (PatchStates.Check(new PatchChoice.Found(module), kernel) == PatchState.NewerInForce)

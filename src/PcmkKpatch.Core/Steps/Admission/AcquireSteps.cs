@@ -59,7 +59,10 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         if (due is [{ Work.IsUndo: true }, ..] && new UndoSteps(Context).EndHalt(run, token) is { } resumed)
             return resumed;
         run = TrialWait.Resume(run, due);
-        return TrialWait.WaitForEnd(run, token, due) ?? AcquireForTask(run, token, kernel, due);
+        var outcome = TrialWait.WaitForEnd(run, token, due) ?? AcquireForTask(run, token, kernel, due);
+        return outcome is Outcome.Staying stay
+            ? stay with { Step = stay.Step with { Due = OwnReport.KindsOf(due) } }
+            : outcome;
     }
 
     private Outcome AcquireForTask(Run run, Token? token, KernelView kernel, IReadOnlyList<DueTask> due)
@@ -81,7 +84,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         {
             // A waiting node may have no cluster to ask.
             _ = Attempt.Run(() => LostNodes.QuarantinePatches(asked));
-            return Stay(WaitFor(run, ChooseReported(choice, due)));
+            return Stay(WaitFor(run, ChooseReported(choice, due)) with { Obstacle = choice.Refused[^1].Why.Id });
         }
 
         if (LateNodes.Find(asked) is { } late)

@@ -69,6 +69,7 @@ internal sealed class GateSteps(RunContext context) : PhaseSteps(context)
 
     private Outcome Pass(Run run, KernelView kernel, ClusterView view, List<Issue> warnings)
     {
+        OwnReport.AnnounceChange(Ports, run);
         if (HookSteps.BeginHook(run) is { } hook)
             return hook;
         if (run.Rehearsal is null && !new PatchKeeper(Ports).PrepareRun(run, kernel))

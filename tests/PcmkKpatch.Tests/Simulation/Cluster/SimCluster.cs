@@ -321,7 +321,7 @@ internal sealed partial class SimCluster
         [AttributeNames.Reboot] = node.RebootText ?? "",
         [AttributeNames.Patch] = node.PatchAttribute ?? "",
         [AttributeNames.Since] = node.PatchAttribute is null ? "" : node.SinceAttribute,
-        [AttributeNames.Product] = node.Version,
+        [AttributeNames.Product] = node.PatchAttribute is null ? "" : node.Version,
         [AttributeNames.Rehearsal] = node.RehearsedAttribute ?? "",
     };
 

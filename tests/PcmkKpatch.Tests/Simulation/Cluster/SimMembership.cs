@@ -346,6 +346,7 @@ internal sealed class SimMembership(World world, SimCluster cluster)
         node.HasLostAttributes = false;
         node.TrialMessage = node.Packages.List = "";
         node.PublishedHalt = null;
+        node.Report.Attribute = null;
         node.KeptAway.Clear();
         partition.Members.Remove(node);
         partition.Gone = partition.Members.Count == 0;

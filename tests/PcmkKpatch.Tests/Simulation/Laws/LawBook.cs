@@ -17,6 +17,7 @@ internal sealed class LawBook(World world)
         new BansEnd(world),
         new NoSecondLoad(world),
         new OneNodeOnly(world),
+        new ReportSaysEnough(world),
         new NoLessProtected(world),
         new FailureHalts(world),
         new BlameIsTrue(world),

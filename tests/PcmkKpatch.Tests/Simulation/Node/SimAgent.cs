@@ -48,6 +48,8 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
 
     bool IAgentNode.HasJournal => node.Disk is { Journal: not null } or { Damaged: true };
 
+    bool IAgentNode.HasRuns => node.Disk.Last is not null && !node.Report.IsUnknown;
+
     TimeSpan IAgentNode.TimeSinceStart => world.Now - _startedAt;
 
     TimeSpan IAgentNode.TimeSinceSelfCheck => world.Now - node.Runtime.SelfCheckedAt ?? TimeSpan.MaxValue;
@@ -83,6 +85,8 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
     public void ProbeIfParked() => WasDegraded |= Cycle.IsParked;
 
     StoredCib IAgentNode.ReadCib() => node.StoredCib;
+
+    KernelView IAgentNode.ReadKernel() => node.Kernel.View();
 
     (KernelView Kernel, IReadOnlyList<DueTask> Due) IAgentNode.ReadDue(Policy policy)
     {

@@ -103,7 +103,7 @@ internal sealed partial class SimNode
     public bool HasOldPacemaker { get; set; }
 
     /// <summary>The version of pcmk-kpatch that it publishes.</summary>
-    public string Version { get; set; } = "";
+    public string Version { get; set; } = "0.4.0";
 
     /// <summary>systemd accepts the request to reboot, but does not reboot.</summary>
     public bool RebootHangs { get; set; }
@@ -194,6 +194,8 @@ internal sealed partial class SimNode
 
     /// <summary>The private attribute with its question or answer in a trial under load.</summary>
     public string TrialMessage { get; set; } = "";
+
+    public SimReport Report { get; } = new();
 
     public Halt? PublishedHalt { get; set; }
 

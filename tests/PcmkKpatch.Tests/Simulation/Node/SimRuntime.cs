@@ -12,6 +12,9 @@ internal sealed class SimRuntime
 
     public string? RequiredAction => Action?.ToString();
 
+    /// <summary>The report that was published last. It is not published again.</summary>
+    public (string Text, NodeReport Report)? SentReport { get; set; }
+
     public BanNote? BanNote { get; set; }
 
     /// <summary>When the last self-check was started. Null if another one is due at once.</summary>

@@ -46,7 +46,8 @@ internal sealed partial class SimPorts : IPublisher, IQuarantineRecords
             Call("Publisher.PublishHistory", () => world.Cluster.PublishHistory(node));
     }
 
-    void IPublisher.Forget() => (node.Published, node.PatchesBeforeRestart) = (null, null);
+    void IPublisher.Forget() =>
+        (node.Published, node.PatchesBeforeRestart, node.Runtime.SentReport) = (null, null, null);
 
     void IPublisher.NoteRestart()
     {

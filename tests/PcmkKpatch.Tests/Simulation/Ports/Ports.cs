@@ -29,7 +29,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     public NodePorts All => new(
         this, this, this, this, this, this, this, this, this, this,
-        this, this, this, this, this, this, this, this, this, this, this, this);
+        this, this, this, this, this, this, this, this, this, this, this, this, this);
 
     public static NodePorts Of(World world, SimNode node) => new SimPorts(world, node).All;
 

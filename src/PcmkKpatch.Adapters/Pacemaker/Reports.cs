@@ -1,0 +1,75 @@
+using System.Text;
+
+namespace PcmkKpatch.Pacemaker;
+
+/// <summary>
+/// This node's report: in a private attribute, in a file that says what attrd has, and in one that lasts. The agent
+/// needs no more of <see cref="Reports"/>, and the rest would link the JSON serializer into it.
+/// </summary>
+internal static class ReportAttribute
+{
+    // Its name in /proc/PID/comm.
+    private const string Daemon = "pacemaker-attrd";
+
+    public static NodeReport? ReadSent() =>
+        ReadNote() is [_, var text] && !IsDaemonRestarted() ? NodeReport.Parse(text) : null;
+
+    public static NodeReport? ReadKept() => NodeReport.Parse(Files.ReadIfThere(Paths.Report, Files.ReadSmall) ?? "");
+
+    public static void Publish(NodeReport report)
+    {
+        Keep(report.Lasting.Text + "\n");
+        if (IsDaemonRestarted())
+        {
+            NodeAttributes.Forget();
+            Forget();
+        }
+
+        var (text, note) = ((report with { Product = ThisProgram.Version }).Text, ReadNote());
+        if (note is [_, var sent] && sent == text)
+            return;
+        var daemon = note is [var known, _] ? known : FindDaemon();
+        // attrd may take the value even if the tool fails.
+        Forget();
+        NodeAttributes.PublishPrivately(AttributeNames.Report, text);
+        // Without this note, the next call publishes it again.
+        _ = Attempt.Run(() => Files.Write(Paths.SentReport, $"{daemon}\n{text}"));
+    }
+
+    public static void Forget()
+    {
+        if (File.Exists(Paths.SentReport))
+            File.Delete(Paths.SentReport);
+    }
+
+    // An outdated file would say too little. Without one, the agent has the worker make the report.
+    private static void Keep(string text)
+    {
+        if (Fact.Try(() => Files.ReadIfThere(Paths.Report, Files.ReadSmall)).OrNull() != text
+            && Attempt.Run(() => Files.WriteDurably(Paths.Report, Encoding.UTF8.GetBytes(text))) is not null)
+            _ = Attempt.Run(() => Files.Delete(Paths.Report));
+    }
+
+    // An attribute daemon that is restarted has lost all attributes of its node. No probe follows.
+    private static bool IsDaemonRestarted() =>
+        ReadNote() is [var id and not "0", _] && new NodeProcess(id).Name != Daemon;
+
+    private static string[]? ReadNote() => Files.ReadIfThere(Paths.SentReport, Files.ReadSmall)?.Split('\n');
+
+    private static string FindDaemon() => NodeProcess.ReadAll().FirstOrDefault(one => one.Name == Daemon)?.Id ?? "0";
+}
+
+/// <summary>The reports of all nodes.</summary>
+internal sealed class Reports : IReports
+{
+    public IReadOnlyDictionary<string, string> ReadAll() => NodeAttributes.Read(AttributeNames.Report);
+
+    // On a full disk, a run may only be in one of the two places.
+    public IReadOnlyList<Run> ReadOwnRuns() => JournalFile.OfThisNode.ReadLast() is { } last
+        ? [.. HistoryFolder.OfThisNode.RunsWith(last)]
+        : [.. HistoryFolder.OfThisNode.Runs()];
+
+    public NodeReport? ReadSent() => ReportAttribute.ReadSent();
+
+    public void Publish(NodeReport report) => ReportAttribute.Publish(report);
+}
