@@ -27,7 +27,10 @@ public sealed class StructureTests
     // It knows the earlier releases, and may use every folder. Only these types of the core ask it, in one line each.
     private const string Stored = "Stored";
     private static readonly string[] s_hooks =
-        ["Metadata", "NodeState", "ParameterChecks", "ParameterReader", "Preflight", "ReturnSteps", "Token"];
+    [
+        "Metadata", "NodeReports", "NodeState", "ParameterChecks", "ParameterReader", "Preflight", "ReturnSteps",
+        "Token",
+    ];
 
     // The folder of each change, its record, and its owners.
     private static readonly Dictionary<string, string[]> s_changes = new()

@@ -37,7 +37,7 @@ public sealed partial record Preflight
         if (!isLimited || HasHadTrial || !Policy.HasTrials(withReboot: Work.LeavesCluster)
             || TrialSubject.Of(Work) is not { } wanted)
             return TimeSpan.Zero;
-        var planner = new TrialPlanner(Cluster, Ports.Trials.ReadHistories());
+        var planner = new TrialPlanner(Reports);
         return planner.FindSubjects(Node, wanted, isKernelNew: Work.LeavesCluster, Work.IsUndo).Count * Policy.Soak;
     }
 
@@ -103,11 +103,10 @@ public sealed partial record Preflight
             : []);
     }
 
-    // The trial needs to know which nodes have the update.
-    private IEnumerable<Issue> CheckOthersHaveSeenUpdate() => Work.Update is null
+    // The trial needs to know which nodes have the change.
+    private IEnumerable<Issue> CheckReports() => Work.Changes.Count == 0
         ? []
-        : FleetChecks.CheckOthersHavePublished(Cluster)
-            .Concat(FleetChecks.CheckOthersHaveSeen(Ports.Updates.Read(), Cluster));
+        : FleetChecks.CheckReports(Reports, Work.Update is null ? null : Ports.Updates.Read());
 
     private IEnumerable<Issue> CheckRequest() => Work.Update is { } update && Ports.Updates.Read() is { } request
         && request.Id == update.Id ? ScheduleChecks.CheckRequest(request, Node, Policy, Now) : [];

@@ -51,7 +51,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Patch, Stage.Acquire, on => FleetChecks.CheckOthersHavePublished(on.Cluster)),
         new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckRehearsal()),
         new(Scope.Cluster, Stage.Acquire, on => FleetChecks.CheckOthersAreInService(on.Cluster)),
-        new(Scope.Run, Stage.Acquire, on => on.CheckOthersHaveSeenUpdate()),
+        new(Scope.Run, Stage.Acquire, on => on.CheckReports()),
         new(Scope.Run, Stage.Acquire, on => on.CheckRefuge()),
         new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckServices()),
 
@@ -95,6 +95,9 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         get => field ??= Ports.Cluster.Read(AsksDc);
         init;
     }
+
+    /// <summary>What the nodes say of themselves. It is read if a check needs it.</summary>
+    public NodeReports Reports => field ??= Ports.ReadReports(Cluster);
 
     /// <summary>Whether the checks need to know that the cluster has finished moving resources.</summary>
     public bool AsksDc { get; init; } = true;

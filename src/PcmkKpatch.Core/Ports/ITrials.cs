@@ -3,7 +3,7 @@ namespace PcmkKpatch.Core.Ports;
 /// <summary>How the waiting node and the patched node talk in a trial under load (law 12).</summary>
 public interface ITrials
 {
-    /// <summary>The last runs of all nodes. They say whether this rollout has had its trial.</summary>
+    /// <summary>The last runs of all nodes, for estimates and for nodes that publish no report.</summary>
     IReadOnlyList<NodeHistory> ReadHistories();
 
     /// <summary>The question or answer of each node. That of a node is gone when it leaves the cluster.</summary>

@@ -22,9 +22,6 @@ public sealed record TrialSubject(string Kernel, string? Patch)
     public bool IsIn(KernelView kernel) =>
         kernel.Release == Kernel && (Patch is null || kernel.Patch(Patch) is { InForce: true });
 
-    public bool IsPublishedBy(NodeView node) => node[AttributeNames.Kernel] == Kernel
-        && (Patch is null || node[AttributeNames.Patch].Split(' ').Contains(Patch));
-
     public override string ToString() => Update is null ? Patch ?? $"kernel {Kernel}" : "the update";
 }
 

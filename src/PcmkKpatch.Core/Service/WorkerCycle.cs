@@ -52,11 +52,7 @@ public sealed class WorkerCycle(NodePorts ports, WorkerPorts worker, WorkerTimes
             return null;
         }
 
-        var cib = _process.ReadCib();
-        // An old configuration may have brought an update back. Only the history says that this node has it.
-        if (cib.Update != _cibBeforeStep?.Update)
-            _publishing.ForgetHistory();
-        _cibBeforeStep = cib;
+        _cibBeforeStep = _process.ReadCib();
         return TryStep() ?? Finish(_process.Now.Uptime);
     }
 

@@ -42,9 +42,6 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
             Try(() => PublishState(step));
     }
 
-    /// <summary>The next step outside of a run publishes the history again, unless the CIB has it.</summary>
-    public void ForgetHistory() => _isHistoryPublished = false;
-
     public void PublishQuarantines() => Try(UpdateQuarantines);
 
     /// <summary>Other nodes wait until this one has published something. In a run, they show its progress.</summary>

@@ -21,13 +21,18 @@ public static class FleetChecks
         .Select(node => Catalogue.FleetSilent.With(node.Name));
 
     /// <summary>
-    /// A node that is still to be updated, but says that nothing is due, has not seen this request yet. It may have the
-    /// update already, if an old configuration has brought the request back. Then it needs its trial (law 12).
+    /// The trial needs the report of each node (law 12). An old configuration may also have brought back a request that
+    /// a node has fulfilled since. Until that node has noticed it, the request lacks the kernel that a hook has chosen.
     /// </summary>
-    public static IEnumerable<Issue> CheckOthersHaveSeen(UpdateRequest? request, ClusterView view)
+    /// <param name="reports">The reports.</param>
+    /// <param name="request">The update that the run would install, or null.</param>
+    public static IEnumerable<Issue> CheckReports(NodeReports reports, UpdateRequest? request)
     {
-        var open = view.FindOthersInService().Where(node => request?.IsOpenOn(node.Name) == true);
-        if (open.Any(node => NodeState.Parse(node.State).IsDue == false))
+        var open = reports.View.FindOthersInService().Where(node => request?.IsOpenOn(node.Name) == true);
+        var silent = reports.Missing.Union(open.Where(reports.View.HasLostAttributesOf).Select(node => node.Name));
+        foreach (var node in silent)
+            yield return Catalogue.FleetSilent.With(node);
+        if (open.Any(node => reports.Of(node.Name) is { Due: DueKinds.None }))
             yield return Catalogue.UpdatePreparing.With();
     }
 

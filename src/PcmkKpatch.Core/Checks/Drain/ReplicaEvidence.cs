@@ -97,15 +97,14 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
 
     private Issue DescribeBehind(ResourceView primary, AgentProfile profile, List<string> behind)
     {
-        if (behind.Find(name => HasJustReturned(name, ports.Trials, now)) is { } returned)
+        if (behind.Find(name => HasJustReturned(name, ports.ReadReports(view), now)) is { } returned)
             return Catalogue.ReplicaStarting.With(node, primary.Id, returned);
         var reason = $"its replica on {string.Join(", ", behind)} has not caught up";
         return Catalogue.ReplicaBehind.With(node, primary.Id, reason, profile.Command);
     }
 
-    internal static bool HasJustReturned(string node, ITrials trials, DateTimeOffset now) => trials.ReadHistories()
-        .Where(history => history.Node == node).SelectMany(history => history.Runs)
-        .Any(run => (now - run.Ended).Duration() < s_timeToCopy);
+    internal static bool HasJustReturned(string node, NodeReports reports, DateTimeOffset now) =>
+        (now - reports.Of(node)?.Returned)?.Duration() < s_timeToCopy;
 
     private IEnumerable<SapInstance> FindSapInstances() =>
         SapInstanceProfile.FindAll(view).Select(resource => SapInstance.Read(resource, Replicas));

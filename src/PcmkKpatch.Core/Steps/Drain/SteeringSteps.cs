@@ -13,7 +13,7 @@ internal sealed class SteeringSteps(RunContext context) : PhaseSteps(context)
     {
         _ = Fact.Try(() =>
         {
-            Ports.Trials.KeepAway(Refuge.FindBans(run, Ports.Cluster.Read(asksDc: false), Ports.Trials));
+            Ports.Trials.KeepAway(Refuge.FindBans(run, Ports.Cluster.Read(asksDc: false), Ports));
             return true;
         });
         return Wait(run with { Steering = Steering.On }, DcSleep, "");

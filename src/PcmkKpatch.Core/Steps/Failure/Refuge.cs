@@ -8,13 +8,13 @@ internal static class Refuge
     /// node is in service. Clones are left out, because only its agent can choose a primary safely. One resource of a
     /// group takes the others along.
     /// </summary>
-    public static IReadOnlyList<Ban> FindBans(Run run, ClusterView view, ITrials trials)
+    public static IReadOnlyList<Ban> FindBans(Run run, ClusterView view, NodePorts ports)
     {
         var isLeaving = run.Evacuation != Evacuation.None;
         var subject = isLeaving ? TrialSubject.Of(run.Work) : run.Trial!.Subject;
         if (subject is null)
             return [];
-        var changed = new TrialPlanner(view, trials.ReadHistories()).FindPatched(run.Node, subject);
+        var changed = new TrialPlanner(ports.ReadReports(view)).FindPatched(run.Node, subject);
         if (isLeaving && view.FindOthersInService().All(node => changed.Contains(node.Name)))
             return [];
         var resources = view.Resources.Where(resource => resource is { IsClone: false, Bundle: null })

@@ -22,7 +22,7 @@ internal sealed class HandoverSteps(RunContext context) : PhaseSteps(context)
             || run.IsHandover)
             return run;
         var drain = Ports.Forecast.Drain(run.Node);
-        var planner = new TrialPlanner(view, Ports.Trials.ReadHistories());
+        var planner = new TrialPlanner(Ports.ReadReports(view));
         var isNew = ServiceMap.Of(view).FindArrivals(drain).Any(arrival => trial.Nodes.Contains(arrival.Node))
             || (trial.Services.Count > 0 && !planner.HasPassed(trial.Subject, trial.Services));
         return isNew && new Handover(view, run.Policy, run.Work, Ports.Forecast).FindWhyNot(drain) is null

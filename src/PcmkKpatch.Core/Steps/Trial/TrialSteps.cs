@@ -40,7 +40,7 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
     {
         if (run.Rehearsal is not null || TrialSubject.Of(run.Work) is not { } wanted)
             return null;
-        var planner = new TrialPlanner(view, Ports.Trials.ReadHistories());
+        var planner = new TrialPlanner(Ports.ReadReports(view));
         var passed = run.Trial is { Step: TrialStep.Passed } ? run.Trial : null;
         var subjects = planner.FindSubjects(run.Node, wanted, run.Work.LeavesCluster, run.Work.IsUndo);
         // They are tried in their order. Only a drain that comes after a trial begins that order again.

@@ -65,7 +65,7 @@ public sealed class TrialWatch(NodePorts ports, Func<Moment> clock)
     /// <param name="onlyFirst">Only the first trial of the rollout counts.</param>
     public bool IsAwaited(TrialSubject subject, Policy policy, bool isKernelNew, bool onlyFirst)
     {
-        bool Read() => new TrialPlanner(ports.Cluster.Read(asksDc: false), ports.Trials.ReadHistories()) is var planner
+        bool Read() => new TrialPlanner(ports.ReadReports(ports.Cluster.Read(asksDc: false))) is var planner
             && planner.IsAwaited(ports.Host.Node, subject) && !(onlyFirst && planner.FindPassed(subject).Any());
         return policy.HasTrials(isKernelNew) && (!Fact.Try(Read).IsKnown(out var isAwaited, out _) || isAwaited);
     }

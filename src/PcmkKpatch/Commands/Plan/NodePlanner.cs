@@ -59,6 +59,12 @@ internal sealed class NodePlanner(
         return findings;
     }
 
+    /// <summary>If attrd does not answer, the nodes have none.</summary>
+    public NodeReports Reports => field ??= new(
+        view,
+        NodeAttributes.ReadPrivate(AttributeNames.Report),
+        () => Fact.Try(ports.Trials.ReadHistories).OrNull() ?? []);
+
     /// <summary>What the node runs, and what is due there. This asks no check.</summary>
     public NodePlan Describe(NodeView node)
     {

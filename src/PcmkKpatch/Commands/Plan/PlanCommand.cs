@@ -135,7 +135,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         var handovers = new PlanHandovers(view, policy, work, ports.Forecast, nodes);
         var trial = purpose is not (PlanPurpose.Rollout or PlanPurpose.Update) || view == Nothing
             ? null
-            : PlanTrial.Of(view, new TrialPlanner(view, known.Histories), nodes, rollout, policy, handovers);
+            : PlanTrial.Of(view, new TrialPlanner(planner.Reports), nodes, rollout, policy, handovers);
         var estimate = RolloutEstimate.Of(view, rollout.Order, known.Histories, policy, work);
         // A handover only drains its node, and lets it return.
         var ofMoves = RolloutEstimate.Of(view, rollout.Order, known.Histories, policy, Work.None).OfOne - policy.Soak;
