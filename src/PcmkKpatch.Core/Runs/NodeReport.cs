@@ -29,6 +29,18 @@ public sealed record NodeReport(Possession Has)
 
     public Activity Doing { get; init; } = new Activity.Idle();
 
+    /// <summary>
+    /// The node would take the token now, or waits only for another node. This includes a node that still reports an
+    /// issue which has just ended for the whole cluster.
+    /// </summary>
+    public bool WantsToken => Doing switch
+    {
+        Activity.Idle => Due > DueKinds.None,
+        Activity.Waiting(var issue) => Catalogue.Find(issue).EndsForAllNodes,
+        Activity.NeedsYou(var issue) => Catalogue.Find(issue).EndsForAllNodes,
+        Activity.Running => false,
+    };
+
     /// <summary>The version that has published it. After a downgrade, an old report is left behind.</summary>
     public string Product { get; init; } = "";
 

@@ -61,13 +61,6 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
     /// <summary>A check keeps the node from being patched until you act.</summary>
     public bool IsBlocked => Word is Waiting or "refused" && Cause.Split(' ').Any(Catalogue.IsProblem);
 
-    /// <summary>
-    /// The node would take the token now, or waits only for another node. This includes a node that still publishes a
-    /// reason which has just ended for the whole cluster.
-    /// </summary>
-    public bool IsWaitingForToken => this == Due || Word == Verdict.Deferred.Word()
-        || (Word is Waiting or NeedsYou && Catalogue.Find(Cause.Split(' ')[0]).EndsForAllNodes);
-
     /// <summary>A patch is due or being installed on the node; null if the state does not tell.</summary>
     public bool? IsDue => Word switch
     {

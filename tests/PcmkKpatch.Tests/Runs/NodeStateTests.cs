@@ -40,33 +40,6 @@ public sealed class NodeStateTests
         Assert.That(Core.Stored.JoinedText.Read(Why), Is.EqualTo(new RequiredAction(Why)));
     }
 
-    [TestCase("due", true)]
-    [TestCase("waiting token.held: another node comes first", true)]
-    [TestCase("waiting schedule.window: no window is open", true)]
-    [TestCase("waiting token.missing: no rollout is allowed", true)]
-    [TestCase("waiting schedule.hold: node1 is held", false)]
-    [TestCase("waiting schedule.hold-all: all nodes are held", true)]
-    [TestCase("waiting cluster.quorum: the DC has no quorum", true)]
-    [TestCase("waiting rehearsal.under-way: a rehearsal is in progress", true)]
-    [TestCase("waiting fleet.away: node1 is still in its run", true)]
-    [TestCase("action-required token.missing: there is no token. To do: allow it", true)]
-    [TestCase("action-required token.reboot: node1 has not returned. To do: look at it", true)]
-    [TestCase("action-required drain.interleave: fs-clone lacks interleave=true. To do: set it", true)]
-    [TestCase("waiting cluster.new-issue: only a newer version knows this", true)]
-    [TestCase("waiting new.issue: only a newer version knows this", false)]
-    [TestCase("waiting schedule.postponed cluster.quorum: the last run ended with: no quorum", false)]
-    [TestCase("waiting: cannot continue: the disk is full", false)]
-    [TestCase("refused cluster.quorum: the DC has no quorum", false)]
-    [TestCase("action-required: check the node", false)]
-    [TestCase("parked: check the node", false)]
-    [TestCase("due soon", false)]
-    [TestCase("idle", false)]
-    [TestCase("soak", false)]
-    [TestCase("patched", false)]
-    [TestCase("", false)]
-    public void only_a_node_that_waits_for_another_one_is_in_the_queue(string state, bool wants) =>
-        Assert.That(NodeState.Parse(state).IsWaitingForToken, Is.EqualTo(wants));
-
     [TestCase("idle", false)]
     [TestCase("patched", false)]
     [TestCase("rebooted", false)]

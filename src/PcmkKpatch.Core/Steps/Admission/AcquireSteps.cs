@@ -22,8 +22,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
 
     private TrialWait TrialWait => new(Context);
 
-    private TurnOrder Turns =>
-        new(Ports.Host, Ports.Cluster, Ports.Forecast, Ports.Rehearsals, Ports.Updates, Clock);
+    private TurnOrder Turns => new(Ports, Clock);
 
     public Outcome Acquire(Run run)
     {
@@ -93,7 +92,7 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
             return wait;
         // The gate chooses the patch for the running kernel again.
         var (work, patch) = (chosen.Work.LeavesCluster ? chosen.Work : Work.None, chosen.Work.PatchAlone);
-        if (Turns.FindNodeAhead(run.With(work), token, patch, asked.Cluster) is { } ahead)
+        if (Turns.FindNodeAhead(run.With(work), token, patch, asked.Reports) is { } ahead)
             return WaitForTurnOf(ahead, run);
         // If the DC still sleeps because of the last release, wait for it here, and not with the token.
         var view = Ports.Cluster.Read();

@@ -17,7 +17,7 @@ internal static class LateNodes
         var withAgent = on.Cluster.FindNodesWithAgent();
         List<string> late =
         [
-            .. TurnOrder.FindUnaware(patch, on.Cluster, open: [])
+            .. TurnOrder.FindUnaware(on.Reports, patch)
                 .Where(node => withAgent.Contains(node) && !IsHeld(on, node))
                 .Order(StringComparer.Ordinal),
         ];
@@ -34,11 +34,10 @@ internal static class LateNodes
 
     // Only the first node waits. Otherwise each one would add its own half hour.
     private static bool HasRolloutBegun(Preflight on, PatchModule patch) =>
-        on.Token?.Next == on.Node || on.Cluster.Nodes.Any(node => HasThisOrNewer(node, patch));
+        on.Token?.Next == on.Node || on.Cluster.Nodes.Any(node => HasThisOrNewer(on.Reports.Of(node.Name)?.Has, patch));
 
-    private static bool HasThisOrNewer(NodeView node, PatchModule patch) =>
-        node.IsMember && node.Published(AttributeNames.Kernel) == patch.Release
-        && node[AttributeNames.Patch].Split(' ').Any(name => PatchOrder.Compare(name, patch.Name) >= 0);
+    private static bool HasThisOrNewer(Possession? has, PatchModule patch) =>
+        has?.Kernel == patch.Release && has.Patches.Any(name => PatchOrder.Compare(name, patch.Name) >= 0);
 
     private static bool IsHeld(Preflight on, string node) =>
         ScheduleChecks.CheckHolds(on.Holds.OfNodes, node, on.Now).Any();

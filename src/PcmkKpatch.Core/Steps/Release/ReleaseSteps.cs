@@ -10,8 +10,7 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
 
     private TrialSteps TrialSteps => new(Context);
 
-    private TurnOrder Turns =>
-        new(Ports.Host, Ports.Cluster, Ports.Forecast, Ports.Rehearsals, Ports.Updates, Clock);
+    private TurnOrder Turns => new(Ports, Clock);
 
     private RetryCounts Retries => new(Ports.Journal);
 
