@@ -27,6 +27,9 @@ public sealed record NodeReport(Possession Has)
     /// <summary>The work that it has noticed. Null if it has not looked.</summary>
     public DueKinds? Due { get; init; }
 
+    /// <summary>A patch, a reboot or an update is due or under way. Null if that is unknown.</summary>
+    public bool? HasWork => Due is { } due ? (due & ~DueKinds.Rehearsal) != DueKinds.None : null;
+
     public Activity Doing { get; init; } = new Activity.Idle();
 
     /// <summary>

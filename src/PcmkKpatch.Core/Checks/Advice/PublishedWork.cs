@@ -3,24 +3,6 @@ namespace PcmkKpatch.Core.Checks;
 /// <summary>What a run on another node would meet, according to what that node publishes.</summary>
 public static class PublishedWork
 {
-    /// <summary>Something is due on the node; null if that is not known.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="choose">The patch for a kernel release, as this node would choose it.</param>
-    public static bool? IsDue(NodeView node, Func<string, PatchChoice> choose)
-    {
-        var state = NodeState.Parse(node.State);
-        // The result of a rehearsal stays until the next monitor, and says nothing of the patch.
-        var isRehearsed = state.Word == Verdict.Rehearsed.Word() || state.Word == Verdict.Cancelled.Word();
-        if (!isRehearsed || node.Published(AttributeNames.Kernel) is not { } release)
-            return state.IsDue;
-        return Fact.Try(() => choose(release)).OrNull() switch
-        {
-            PatchChoice.Found found => found.Module.IsMissingOn(node),
-            PatchChoice.None => false,
-            _ => null,
-        };
-    }
-
     /// <summary>The findings of the node's last self-check that a run would meet, too.</summary>
     public static IEnumerable<Issue> FindIssues(NodeView node, NodeFindings findings, GateLevels levels)
     {

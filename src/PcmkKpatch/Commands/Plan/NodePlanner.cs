@@ -85,9 +85,8 @@ internal sealed class NodePlanner(
             if (Update is { IsAgreed: true } && Update.IsOpenOn(node.Name)
                 && Work.Of(Update, plan.Kernel ?? "") is var work)
                 return plan with { Due = true, NewKernel = work.Kernel, Update = Update.Id };
-            var due = PublishedWork.IsDue(node, release => ports.ChoosePatch(policy, release));
-            // The result of a rehearsal says nothing of a reboot.
-            var newKernel = NodeState.Parse(node.State).IsDue == false ? null : FindNewKernel(node);
+            var due = Reports.Of(node.Name)?.HasWork;
+            var newKernel = due == false ? null : FindNewKernel(node);
             return plan with { Due = newKernel is null ? due : true, NewKernel = newKernel };
         }
 

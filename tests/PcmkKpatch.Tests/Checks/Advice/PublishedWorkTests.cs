@@ -6,22 +6,6 @@ namespace PcmkKpatch.Tests.Checks;
 
 public sealed class PublishedWorkTests
 {
-    [TestCase("due", "kpatch_1_1", true)]
-    [TestCase("idle", "none", false)]
-    [TestCase("rehearsed", "none", true)]
-    [TestCase("rehearsed", "kpatch_1_1", false)]
-    public void after_a_rehearsal_the_patch_in_force_says_whether_one_is_due(string state, string patch, bool isDue) =>
-        Assert.That(
-            PublishedWork.IsDue(Node(state, patch), _ => new PatchChoice.Found(Views.Module)), Is.EqualTo(isDue));
-
-    [Test]
-    public void nothing_is_due_after_a_rehearsal_if_no_patch_is_installed() =>
-        Assert.That(PublishedWork.IsDue(Node("rehearsed"), _ => new PatchChoice.None()), Is.False);
-
-    [Test]
-    public void it_is_unknown_if_the_patch_cannot_be_read() => Assert.That(
-        PublishedWork.IsDue(Node("rehearsed"), _ => throw new ToolFailedException("rpm", 1, "no")), Is.Null);
-
     [TestCase("due", "patch.unsigned")]
     [TestCase("waiting token.held: another node comes first", null)]
     public void a_refusal_of_the_patch_only_counts_if_no_worker_knows_better(string state, string? id)
