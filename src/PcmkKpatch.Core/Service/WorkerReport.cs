@@ -33,12 +33,13 @@ internal sealed class WorkerReport(NodePorts ports)
     public void PublishFailure(bool isReported)
     {
         Activity doing = isReported ? new Activity.NeedsYou("") : new Activity.Waiting("");
-        if (ports.Reports.ReadSent() is { } sent)
-            ports.Reports.Publish(_last = sent with { Doing = doing });
+        var report = OwnReport.Of(ports.Kernel.Read(), ports.Reports.ReadOwnRuns(), current: null);
+        ports.Reports.Publish(_last = report with { Due = (_last ?? ports.Reports.ReadSent())?.Due, Doing = doing });
     }
 
+    // Only the last step of a rehearsal publishes that the node has taken part.
     private static bool IsOver(StepResult step) =>
-        step.After is null || step.Run is { Phase: Phase.Release, TokenRelease: TokenRelease.Begun };
+        step.After is null || step.Run is { Phase: Phase.Release, TokenRelease: TokenRelease.Begun, Rehearsal: null };
 
     // A rehearsal does not look at what else is due.
     private static DueKinds? FindDue(StepResult step, DueKinds? before) => step.Run switch
