@@ -214,6 +214,8 @@ internal sealed class TrialSteps(RunContext context) : PhaseSteps(context)
             || StopReasons.FindCrashed(run, trial, Ports.Cluster.Read(asksDc: false)) is not { } crashed)
             return;
         var build = run.Work.Patch!.BuildId;
-        Ports.Holds.Quarantine(new Quarantine(crashed.Node, crashed.Boot, name, build, Now.Wall));
+        // A node that waits for its turn may have been faster.
+        if (!Ports.Holds.ReadAll().OfPatches.Any(known => (known.Node, known.Build) == (crashed.Node, build)))
+            Ports.Holds.Quarantine(new Quarantine(crashed.Node, crashed.Boot, name, build, Now.Wall));
     }
 }
