@@ -76,7 +76,7 @@ internal sealed class Services
         Halts: new CibHalts(),
         Setup: new NodeSetup(),
         Candidates: new Candidates(),
-        Reports: new Reports());
+        Reports: new ReportExchange());
 
     private static TimeSpan Uptime() => ThisHost.Now().Uptime;
 }

@@ -39,9 +39,8 @@ public static class DataWithoutRole
     private static Issue Describe(DrbdResource device, NodePorts ports, ClusterView view, DateTimeOffset now)
     {
         var (node, name) = (view.LocalNode, $"the DRBD resource {device.Name}");
-        var reports = ports.ReadReports(view);
         var returned = view.Nodes.Select(other => other.Name)
-            .FirstOrDefault(other => other != node && ReplicaEvidence.HasJustReturned(other, reports, now));
+            .FirstOrDefault(other => other != node && ReplicaEvidence.HasJustReturned(other, ports, view, now));
         return returned is not null
             ? Catalogue.ReplicaStarting.With(node, name, returned)
             : Catalogue.ReplicaBehind.With(node, name, "no peer is up to date", "drbdadm status");

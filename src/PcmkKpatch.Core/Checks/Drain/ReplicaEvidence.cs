@@ -97,14 +97,15 @@ public sealed class ReplicaEvidence(NodePorts ports, ClusterView view, string no
 
     private Issue DescribeBehind(ResourceView primary, AgentProfile profile, List<string> behind)
     {
-        if (behind.Find(name => HasJustReturned(name, ports.ReadReports(view), now)) is { } returned)
+        if (behind.Find(name => HasJustReturned(name, ports, view, now)) is { } returned)
             return Catalogue.ReplicaStarting.With(node, primary.Id, returned);
         var reason = $"its replica on {string.Join(", ", behind)} has not caught up";
         return Catalogue.ReplicaBehind.With(node, primary.Id, reason, profile.Command);
     }
 
-    internal static bool HasJustReturned(string node, NodeReports reports, DateTimeOffset now) =>
-        (now - reports.Of(node)?.Returned)?.Duration() < s_timeToCopy;
+    // It only chooses the words: the node is not drained either way.
+    internal static bool HasJustReturned(string node, NodePorts ports, ClusterView view, DateTimeOffset now) =>
+        Fact.IsTrue(() => (now - ports.ReadReports(view).Of(node)?.Returned)?.Duration() < s_timeToCopy);
 
     private IEnumerable<SapInstance> FindSapInstances() =>
         SapInstanceProfile.FindAll(view).Select(resource => SapInstance.Read(resource, Replicas));

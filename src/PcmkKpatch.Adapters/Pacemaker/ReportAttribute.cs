@@ -4,7 +4,7 @@ namespace PcmkKpatch.Pacemaker;
 
 /// <summary>
 /// This node's report: in a private attribute, in a file that says what attrd has, and in one that lasts. The agent
-/// needs no more of <see cref="Reports"/>, and the rest would link the JSON serializer into it.
+/// only uses this. <see cref="ReportExchange"/> would link the JSON serializer into it.
 /// </summary>
 internal static class ReportAttribute
 {
@@ -60,7 +60,7 @@ internal static class ReportAttribute
 }
 
 /// <summary>The reports of all nodes.</summary>
-internal sealed class Reports : IReports
+internal sealed class ReportExchange : IReports
 {
     public IReadOnlyDictionary<string, string> ReadAll() => NodeAttributes.Read(AttributeNames.Report);
 
