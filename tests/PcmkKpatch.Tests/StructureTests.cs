@@ -29,7 +29,7 @@ public sealed class StructureTests
     private static readonly string[] s_hooks =
     [
         "Metadata", "NodeReports", "NodeState", "ParameterChecks", "ParameterReader", "Preflight", "ReturnSteps",
-        "Token",
+        "Token", "WorkerPublishing",
     ];
 
     // The folder of each change, its record, and its owners.

@@ -16,6 +16,15 @@ public sealed class NodeReports(
     public IEnumerable<string> Missing => view.FindOthersInService().Select(node => node.Name)
         .Where(node => Of(node) is null && view.FindNodesWithAgent().Contains(node));
 
+    /// <summary>The text of a progress, without what only an older node reads in it.</summary>
+    public static string Trim(string progress) => Stored.OlderNodes.SplitCountdown(progress).Text;
+
+    /// <summary>The wait in which the run of that node is, or null.</summary>
+    public Countdown? FindCountdown(NodeView node) =>
+        Of(node.Name)?.Doing is Activity.Running run && run.Phase == NodeState.Parse(node.State).RunPhase
+            ? run.Countdown
+            : null;
+
     /// <summary>Null if that is unknown, or if the node is not a member that is online.</summary>
     public NodeReport? Of(string node)
     {

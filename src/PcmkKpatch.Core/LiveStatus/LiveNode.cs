@@ -21,9 +21,6 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
     /// <summary>What it waits for, or why its run has ended. Empty if that is shown anyway.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>The wait in which its run is, or null.</summary>
-    public Countdown? Countdown { get; init; }
-
     /// <summary>Describes a node by what it has published.</summary>
     /// <param name="node">The node.</param>
     /// <param name="localNode">The name of this node.</param>
@@ -31,7 +28,7 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
     public static LiveNode Of(NodeView node, string localNode, Token? token)
     {
         var published = NodeState.Parse(NodeState.ToShow(node) ?? Unknown);
-        var (text, countdown) = Countdown.Split(published.Text);
+        var text = NodeReports.Trim(published.Text);
         var isOnlyWaiting = Blame.IsOnlyWaiting(published)
             || published.Cause.StartsWith("token.", StringComparison.Ordinal);
         var (state, tone) = published switch
@@ -43,13 +40,12 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
             _ => (Describe(published), ToneOf(node, published)),
         };
         var patch = node.Published(AttributeNames.Patch) ?? Unknown;
-        var isKnown = isOnlyWaiting || state == "parked" || IsShownAnyway(published, countdown)
+        var isKnown = isOnlyWaiting || state == "parked" || IsShownAnyway(published, hasCountdown: text != published.Text)
             || (state == "halted" && published.Cause.Length == 0);
         return new LiveNode(node.Name, node.Name == localNode, Availability(node), patch, state, tone)
         {
             Kernel = node.Published(AttributeNames.Kernel) ?? Unknown,
             Detail = node.WhyNotPatched ?? (isKnown ? "" : text),
-            Countdown = countdown,
         };
     }
 
@@ -90,9 +86,9 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
     };
 
     // By the row of another node, the line about a quarantine, or the bar of the soak.
-    private static bool IsShownAnyway(NodeState published, Countdown? countdown) =>
+    private static bool IsShownAnyway(NodeState published, bool hasCountdown) =>
         published.Cause == Catalogue.ClusterMemberOffline.Id || published.Cause == Catalogue.PatchQuarantined.Id
-        || (published.RunPhase == Phase.Soak && countdown is not null);
+        || (published.RunPhase == Phase.Soak && hasCountdown);
 
     private static Tone ToneOf(NodeView node, NodeState published)
     {

@@ -75,9 +75,10 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
     /// <param name="now">The system clock.</param>
     /// <param name="trialEnd">Until when a node waits for a trial between two runs, or null.</param>
     /// <param name="update">The requested update, or null.</param>
+    /// <param name="countdown">The wait in which the run with the token is, or null.</param>
     public static CompletionEstimate? Of(
         ClusterView view, Token? token, IReadOnlyList<NodeHistory> histories, Policy policy, DateTimeOffset now,
-        DateTimeOffset? trialEnd = null, UpdateRequest? update = null)
+        DateTimeOffset? trialEnd = null, UpdateRequest? update = null, Countdown? countdown = null)
     {
         var isBetweenRuns = token is { State: TokenState.Free } && trialEnd is not null;
         if (token is null || !(isBetweenRuns || token is { State: TokenState.Held, IsRehearsal: false }))
@@ -94,7 +95,7 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
         {
             (true, _) => trialEnd!.Value - now + perNode,
             (_, true) => perNode,
-            _ => Enumerable.Max([Remaining(perNode, token, now), CertainTime(state, policy, now)]),
+            _ => Enumerable.Max([Remaining(perNode, token, now), CertainTime(state, countdown, policy, now)]),
         };
         var runs = current + ((open - 1) * (perNode + s_betweenNodes));
         // Each later node may wait until the changed ones have carried its services.
@@ -135,8 +136,8 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
     }
 
     // But not before its countdown, and the waits that follow it.
-    private static TimeSpan CertainTime(NodeState state, Policy policy, DateTimeOffset now) =>
-        (Countdown.Split(state.Text).Countdown?.TimeLeft(now) ?? TimeSpan.Zero)
+    private static TimeSpan CertainTime(NodeState state, Countdown? countdown, Policy policy, DateTimeOffset now) =>
+        (countdown?.TimeLeft(now) ?? TimeSpan.Zero)
         + (state.RunPhase < Phase.Soak ? policy.Soak : TimeSpan.Zero)
         + (state.RunPhase < Phase.Pause ? policy.Pause : TimeSpan.Zero);
 

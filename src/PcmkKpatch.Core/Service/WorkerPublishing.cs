@@ -146,7 +146,7 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
         if (step.Progress is not { } progress)
             return "";
         if (FindRunning(step)?.Countdown is { } countdown && progress.Text.Length > 0)
-            progress = progress with { Text = countdown.AppendTo(progress.Text) };
+            progress = progress with { Text = Stored.OlderNodes.AppendCountdown(progress.Text, countdown) };
         return progress.ToString();
     }
 

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace PcmkKpatch.Core.Stored;
 
 /// <summary>
@@ -5,6 +7,8 @@ namespace PcmkKpatch.Core.Stored;
 /// </summary>
 public static class OlderNodes
 {
+    private const string Middle = " s, until ";
+
     private static readonly Version s_lastWithoutReport = new(0, 3, 0);
 
     /// <summary>A node on which the agent is stopped does not publish its version.</summary>
@@ -33,6 +37,21 @@ public static class OlderNodes
             Due = GuessDue(state),
             Doing = GuessActivity(state),
         };
+    }
+
+    /// <summary>Such a node reads the end of a wait from the text of the progress.</summary>
+    public static string AppendCountdown(string text, Countdown countdown) =>
+        $"{text} ({Math.Ceiling(countdown.Length.TotalSeconds):0}{Middle}{CibText.Of(countdown.End)})";
+
+    /// <summary>The text without that, and the countdown if it has one.</summary>
+    public static (string Text, Countdown? Countdown) SplitCountdown(string text)
+    {
+        var begin = text.LastIndexOf(" (", StringComparison.Ordinal);
+        if (begin < 0 || text[(begin + 2)..].TrimEnd(')').Split(Middle) is not [var number, var end]
+            || !int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+            || seconds == 0 || CibText.Moment(end) is not { } moment)
+            return (text, null);
+        return (text[..begin], new(TimeSpan.FromSeconds(seconds), moment));
     }
 
     // It only publishes its patch while the cluster is idle. Its run was published together with the free token.
@@ -73,7 +92,8 @@ public static class OlderNodes
         var issue = state.Cause.Split(' ')[0];
         return state switch
         {
-            { RunPhase: { } phase and not Phase.Acquire } => new Activity.Running(phase),
+            { RunPhase: { } phase and not Phase.Acquire } =>
+                new Activity.Running(phase, SplitCountdown(state.Text).Countdown),
             { ActionRequired: true } => new Activity.NeedsYou(issue),
             { Word: "waiting" } => new Activity.Waiting(issue),
             { Word: "refused" or "drain-failed" } => new Activity.Waiting(Catalogue.SchedulePostponed.Id),

@@ -92,14 +92,16 @@ public sealed class LiveStatusTests
     }
 
     [TestCase("drain", "due", 0, 100 + 60 + 101)]
-    [TestCase("trial: waiting (60 s, until 2026-11-27T05:30:50Z)", "patched", 90, 50 + 60)]
-    [TestCase("soak: watching (60 s, until 2026-11-27T05:30:50Z)", "patched", 90, 50)]
+    [TestCase("trial", "patched", 90, 50 + 60)]
+    [TestCase("soak", "patched", 90, 50)]
     public void the_estimate_counts_todays_soak_and_the_trial(string state, string other, int passed, int left)
     {
         NodeHistory[] histories = [new("a", [WithPhases(("load", 0), ("soak", 40))])];
         var token = Token.Held("a", "r", "b", s_now.AddSeconds(-passed));
+        var countdown = state == "drain" ? null : new Countdown(TimeSpan.FromSeconds(60), s_now.AddSeconds(50));
 
-        var estimate = CompletionEstimate.Of(Cluster(("a", state), ("b", other)), token, histories, Waits(60), s_now);
+        var estimate = CompletionEstimate.Of(
+            Cluster(("a", state), ("b", other)), token, histories, Waits(60), s_now, countdown: countdown);
 
         Assert.That(estimate!.Left, Is.EqualTo(TimeSpan.FromSeconds(left)));
     }
@@ -187,7 +189,8 @@ public sealed class LiveStatusTests
     {
         var countdown = new Countdown(TimeSpan.FromSeconds(60), s_now.AddSeconds(60));
 
-        Assert.That(Countdown.Split(countdown.AppendTo("a (b)")), Is.EqualTo(("a (b)", countdown)));
+        var text = Core.Stored.OlderNodes.AppendCountdown("a (b)", countdown);
+        Assert.That(Core.Stored.OlderNodes.SplitCountdown(text), Is.EqualTo(("a (b)", countdown)));
         Assert.That(countdown.TimeLeft(s_now.AddSeconds(passed)), Is.EqualTo(TimeSpan.FromSeconds(left)));
     }
 
@@ -197,7 +200,7 @@ public sealed class LiveStatusTests
     [TestCase("a (99999999999 s, until 2026-11-27T05:31:00Z)")]
     [TestCase("a (60 s, until noon)")]
     public void other_text_has_no_countdown(string text) =>
-        Assert.That(Countdown.Split(text), Is.EqualTo((text, (Countdown?)null)));
+        Assert.That(Core.Stored.OlderNodes.SplitCountdown(text), Is.EqualTo((text, (Countdown?)null)));
 
     // Any member of the group haclient can write the state of a node.
     [Test]

@@ -295,7 +295,7 @@ public sealed partial class Adviser(Situation seen)
 
     // Any member of the group haclient can write what a node publishes, and root types what is shown. So what to do is
     // never read from it.
-    private static string WhyOf(NodeState published) => Countdown.Split(NodeState.WithoutRemedy(published.Text)).Text;
+    private static string WhyOf(NodeState published) => NodeReports.Trim(NodeState.WithoutRemedy(published.Text));
 
     private static string AskOn(string node) => $"to see the details, run on {node}: pcmk-kpatch status";
 

@@ -33,6 +33,11 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
     /// <summary>The last runs of each node. Records that this version cannot read are left out.</summary>
     public IReadOnlyList<NodeHistory> Histories { get; init; } = [];
 
+    /// <summary>The text of each node's <see cref="NodeReport"/>.</summary>
+    public IReadOnlyDictionary<string, string> ReportTexts { get; init; } = new Dictionary<string, string>();
+
+    public NodeReports Reports => new(View, ReportTexts, () => Histories);
+
     /// <summary>The nodes in the standby of a run.</summary>
     public IReadOnlyList<string> InOurStandby { get; init; } = [];
 

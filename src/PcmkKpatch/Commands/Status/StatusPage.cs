@@ -34,16 +34,17 @@ internal sealed class StatusPage(Situation query, StatusReport report)
         // If you must act, nobody knows when it ends.
         if (report.WhatToDo is not null || report.IsUnknown)
             yield break;
+        var holder = query.View.Node(Token?.Node ?? "");
+        var countdown = holder is null ? null : query.Reports.FindCountdown(holder);
         var estimate = CompletionEstimate.Of(
-            query.View, Token, query.Histories, query.Policy, query.Now, query.TrialEnd, query.Update);
+            query.View, Token, query.Histories, query.Policy, query.Now, query.TrialEnd, query.Update, countdown);
         if (estimate is { Nodes: > 0 })
         {
             var share = (double)estimate.Done / estimate.Nodes;
             yield return LiveLine.WithBar("Progress", share, estimate.Describe(query.Now));
         }
 
-        var holder = _nodes.Find(node => node.Name == Token?.Node);
-        if (holder is { Countdown: { } countdown, State: [var first, .. var rest] })
+        if (countdown is not null && NodeState.Parse(holder!.State).Word is [var first, .. var rest])
         {
             var left = TimeSpan.FromSeconds(Math.Ceiling(countdown.TimeLeft(query.Now).TotalSeconds));
             var text = $"{Duration(left)} of {Duration(countdown.Length)} left";

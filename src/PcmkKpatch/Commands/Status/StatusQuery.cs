@@ -85,6 +85,7 @@ internal static class ClusterQuery
         var stored = BackgroundQuery.Start(CibAdmin.QueryConfiguration);
         var name = BackgroundQuery.Start(node);
         var progress = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Progress));
+        var reports = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Report));
         var lacks = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Lacks));
         var bans = BackgroundQuery.Start(Bans.Read);
         return () =>
@@ -100,6 +101,7 @@ internal static class ClusterQuery
                 Rehearsal = records.Rehearsal,
                 Holds = [.. records.Holds.Where(stored => stored.Hold.InForce(now))],
                 Histories = [.. records.Histories.Select(NodeHistory.Parse).OfType<NodeHistory>()],
+                ReportTexts = reports.Await(),
                 InOurStandby = records.InOurStandby,
                 Quarantines = records.Quarantines,
                 StoredIssues = [.. FindStoredIssues(records, view)],

@@ -140,18 +140,19 @@ internal sealed class Watcher(SysKernel kernel, IHost host, TimeSpan every)
             cluster = cluster with { Token = token, InOurStandby = onDisk.InOurStandby };
         if (_clock.Elapsed - _lastCompleteRead > IntervalsUntilStates * every
             && _stateReads.TimeToWait(_clock.Elapsed) == TimeSpan.Zero)
-            cluster = cluster with { View = ReadStates(cluster.View) };
+            cluster = ReadStates(cluster);
         _query = cluster with { Here = here };
     }
 
-    private ClusterView ReadStates(ClusterView view)
+    private Situation ReadStates(Situation seen)
     {
         var before = ProcessorTime.Spent();
-        view = view.WithStates(NodeAttributes.Read(AttributeNames.State))
+        var view = seen.View.WithStates(NodeAttributes.Read(AttributeNames.State))
             .WithStates(NodeAttributes.ReadPrivate(AttributeNames.Progress));
+        seen = seen with { View = view, ReportTexts = NodeAttributes.ReadPrivate(AttributeNames.Report) };
         _spentOnStates += ProcessorTime.Spent() - before;
         _stateReads.Charge(_clock.Elapsed, _spentOnStates);
-        return view;
+        return seen;
     }
 
     private LiveStatusView View(Situation query)

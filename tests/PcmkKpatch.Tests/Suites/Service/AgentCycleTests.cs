@@ -166,7 +166,7 @@ public sealed class AgentCycleTests
         var story = Story.PatchingA();
 
         story.Until(() => story.A.Progress.StartsWith("soak", StringComparison.Ordinal), "it soaks");
-        var (first, countdown) = (story.A.Progress, Countdown.Split(story.A.Progress).Countdown!);
+        var (first, countdown) = (story.A.Progress, ((Activity.Running)story.A.Report.Published!.Doing).Countdown!);
         story.Until(() => story.A.Progress != first, "the text changes");
 
         Assert.That(story.A.Disk.Journal?.Phase, Is.Not.EqualTo(Phase.Soak));

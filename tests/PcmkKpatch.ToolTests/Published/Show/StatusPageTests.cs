@@ -69,8 +69,9 @@ public sealed class StatusPageTests
 
     private static Situation Rollout(int count, Func<int, string> name)
     {
-        var soak = new Countdown(TimeSpan.FromSeconds(60), s_now.AddSeconds(42))
-            .AppendTo($"soak: watching the node for 60 s; {New} is in force");
+        var soak = Core.Stored.OlderNodes.AppendCountdown(
+            $"soak: watching the node for 60 s; {New} is in force",
+            new Countdown(TimeSpan.FromSeconds(60), s_now.AddSeconds(42)));
         var nodes = Nodes(count, i => i switch { 1 => (New, "patched"), 2 => (New, soak), _ => (Old, InTurn) })
             .Select((node, i) => node with { Name = name(i + 1), Standby = i == 1 });
         return Of(Token.Held(name(2), "r", "b", s_since), [.. nodes], Ended(name(1), Verdict.Patched));
