@@ -74,14 +74,15 @@ public sealed record PackageSet(string Manager, string Digest, IReadOnlyList<(st
         return new PackageSet(words[0][0], words[0][1], [.. versions]);
     }
 
-    /// <summary>
-    /// The digest, and the versions that the other sets do not have: "set 3f2a9c1b with corosync 3.1.8-1".
-    /// </summary>
-    public string DescribeAgainst(IEnumerable<PackageSet> others)
+    /// <summary>The versions that the other sets do not have, such as "corosync 3.1.8-1".</summary>
+    /// <param name="others">All sets, in the order in which they are named.</param>
+    public string DescribeAgainst(IReadOnlyList<PackageSet> others)
     {
         var different = Versions.Where(package => others.Any(other => !other.Versions.Contains(package)))
             .Select(package => $"{package.Name} {package.Version}").ToList();
-        return different.Count == 0 ? $"set {Digest}" : $"set {Digest} with {string.Join(", ", different)}";
+        if (different.Count > 0)
+            return string.Join(", ", different);
+        return others[0].Digest == Digest ? "one set" : "another set";
     }
 
     /// <summary>A command for bash that shows how the packages of two nodes differ.</summary>

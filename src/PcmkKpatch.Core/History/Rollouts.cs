@@ -77,12 +77,15 @@ public sealed record PastRun(string Node, RunSummary Summary)
             return null;
         var began = token.Time < now ? token.Time.Value : now;
         var isLost = token.WasTakenFromNode || (node is not { Online: true } && !token.IsReboot);
-        var state = isLost ? $"{token.Node} has left the cluster in its run" : node?.Published(AttributeNames.State);
+        var published = node is null ? null : NodeState.ToShow(node);
+        var state = isLost
+            ? $"{token.Node} has left the cluster in its run"
+            : NodeState.Parse(published ?? "").InWords();
         var summary = new RunSummary
         {
             Id = token.Run,
             Verdict = Verdict.Undecided.Word(),
-            Reason = token.Reason.Length > 0 ? token.Reason : NodeState.WithoutRemedy(state ?? ""),
+            Reason = token.Reason.Length > 0 ? token.Reason : state,
             Began = began,
             Ended = now,
             Build = token.Build.Length > 0 ? token.Build : null,
@@ -167,10 +170,10 @@ public sealed record PastRollout(IReadOnlyList<PastRun> Runs)
         {
             var names = Patches.Select(patch => patch.Name).Distinct(StringComparer.Ordinal).ToList();
             if (IsUpdate)
-                names.Insert(0, Runs.Any(run => run.Summary.IsUndo) ? "undo of an update" : "package update");
+                names = [Runs.Any(run => run.Summary.IsUndo) ? "undo of an update" : "update"];
             var results = LastOfEach
-                .GroupBy(run => run.Word, StringComparer.Ordinal)
-                .Select(runs => $"{Describe(runs.Key)} {string.Join(", ", runs.Select(run => run.Node))}");
+                .GroupBy(Describe, StringComparer.Ordinal)
+                .Select(runs => $"{runs.Key} {string.Join(", ", runs.Select(run => run.Node))}");
             return (names.Count > 0 ? $"{string.Join(", ", names)}: " : "") + string.Join("; ", results);
         }
     }
@@ -180,8 +183,14 @@ public sealed record PastRollout(IReadOnlyList<PastRun> Runs)
 
     private bool IsUpdate => Runs.Any(run => run.Summary.Update is not null);
 
-    private string Describe(string result) =>
-        result == Verdict.Rebooted.Word() && !IsUpdate ? "rebooted into a new kernel:" : $"{result} on";
+    // A node that has seen a trial fail has not failed itself.
+    private string Describe(PastRun run) => EnumText.Parse<Verdict>(run.Word) switch
+    {
+        { } verdict when IsUpdate && verdict.IsSuccess() => "done on",
+        Verdict.Rebooted => "rebooted into a new kernel:",
+        Verdict.TrialFailed => "unchanged after a failed trial:",
+        _ => $"{run.Word} on",
+    };
 }
 
 /// <summary>A patch of a rollout.</summary>

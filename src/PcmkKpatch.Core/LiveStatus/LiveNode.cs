@@ -11,12 +11,14 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
 {
     public const string Unknown = "unknown";
 
-    // No word of this program is longer. A node can publish anything.
-    private const int LongestState = 24;
+    private const string Failed = "failed";
     private const int MostNamed = 4;
 
     /// <summary>The running kernel.</summary>
     public string Kernel { get; init; } = Unknown;
+
+    /// <summary>Whether it has the update that matters now. Empty if there is none.</summary>
+    public string Update { get; init; } = "";
 
     /// <summary>What it waits for, or why its run has ended. Empty if that is shown anyway.</summary>
     public string Detail { get; init; } = "";
@@ -35,13 +37,14 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
         {
             _ when !node.IsMember => ("not patched", published.ActionRequired ? Tone.Bad : Tone.Plain),
             _ when token is { State: TokenState.Parked } && token.Node == node.Name => ("parked", Tone.Bad),
-            { RunPhase: null } when token?.FailedNode == node.Name => ("halted", Tone.Bad),
+            { RunPhase: null } when token?.FailedNode == node.Name => (Failed, Tone.Bad),
             _ when isOnlyWaiting => ("waiting", Tone.Plain),
-            _ => (Describe(published), ToneOf(node, published)),
+            _ => (published.InOneWord(), ToneOf(node, published)),
         };
         var patch = node.Published(AttributeNames.Patch) ?? Unknown;
-        var isKnown = isOnlyWaiting || state == "parked" || IsShownAnyway(published, hasCountdown: text != published.Text)
-            || (state == "halted" && published.Cause.Length == 0);
+        var isKnown = isOnlyWaiting || state == "parked" || IsShownAnyway(published, text != published.Text)
+            || (token?.FailedNode == node.Name && published is { RunPhase: null, Cause: "" })
+            || (published.Word == Verdict.TrialFailed.Word() && token?.FailedNode is not null);
         return new LiveNode(node.Name, node.Name == localNode, Availability(node), patch, state, tone)
         {
             Kernel = node.Published(AttributeNames.Kernel) ?? Unknown,
@@ -71,20 +74,6 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
             : string.Join(", ", names);
     }
 
-    // Phases and verdicts are for JSON. The text beside the word says why a run has failed.
-    private static string Describe(NodeState published) => published.RunPhase switch
-    {
-        Phase.Gate or Phase.BeforeDrain => "checking",
-        Phase.Standby or Phase.Drained => "drain",
-        Phase.Leave or Phase.Update or Phase.Join => "updating",
-        Phase.Reboot or Phase.Rejoin or Phase.Rollback => "rebooting",
-        Phase.Install or Phase.Load or Phase.Verify or Phase.Reverse => "loading",
-        Phase.BeforeReturn or Phase.Unstandby or Phase.Confirm or Phase.AfterReturn => "returning",
-        Phase.Persist or Phase.Release => "finishing",
-        _ when EnumText.Parse<Verdict>(published.Word) is { } verdict && verdict.Halts() => "failed",
-        _ => PlainText.Clean(published.Word, LongestState),
-    };
-
     // By the row of another node, the line about a quarantine, or the bar of the soak.
     private static bool IsShownAnyway(NodeState published, bool hasCountdown) =>
         published.Cause == Catalogue.ClusterMemberOffline.Id || published.Cause == Catalogue.PatchQuarantined.Id
@@ -100,6 +89,6 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
             return Tone.Plain;
         if (verdict.IsSuccessOrRehearsed())
             return Tone.Good;
-        return verdict.Halts() ? Tone.Bad : Tone.Plain;
+        return published.InOneWord() == Failed ? Tone.Bad : Tone.Plain;
     }
 }

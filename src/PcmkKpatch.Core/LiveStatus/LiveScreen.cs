@@ -118,7 +118,9 @@ public static class LiveLog
     private static List<(string Word, string Text)> Lines(LiveStatusView view)
     {
         var head = view.Head.Concat(view.Notes).Where(line => !line.IsTransient).Select(line => (line.Word, line.Text));
-        var nodes = view.Nodes.Select(node => (node.Name, $"{node.Cluster}, {node.Patch} in force, {node.State}"));
+        static string Update(LiveNode node) => node.Update.Length > 0 ? $"update {node.Update}, " : "";
+        var nodes = view.Nodes
+            .Select(node => (node.Name, $"{node.Cluster}, {node.Patch} in force, {Update(node)}{node.State}"));
         List<(string Word, string Text)> lines = [.. head, .. nodes];
         if (view.Problem is { } problem)
             lines.Add(("Problem", problem));

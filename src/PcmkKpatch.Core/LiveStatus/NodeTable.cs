@@ -25,6 +25,8 @@ internal sealed class NodeTable
     public NodeTable(IReadOnlyList<LiveNode> nodes, int width)
     {
         _nodes = nodes;
+        if (nodes.Any(node => node.Update.Length > 0))
+            _columns.Insert(_columns.Count - 1, new("UPDATE", node => node.Update));
         foreach (var column in (Column[])[s_kernel, s_patch])
         {
             if (_columns.Sum(one => WidthOf(one) + Gap.Length) - Gap.Length <= width)

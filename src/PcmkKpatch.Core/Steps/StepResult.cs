@@ -39,6 +39,9 @@ public sealed record StepResult(Run? Run, TimeSpan? After, string Message)
     /// <summary>The run succeeded, and no other node has a patch due.</summary>
     public bool IsRolloutComplete { get; init; }
 
+    /// <summary>The remote and guest nodes that lack the patch of that rollout. You must load it there.</summary>
+    public IReadOnlyList<string> LeftOut { get; init; } = [];
+
     /// <summary>This step is the last of its run, but the worker stays for a trial under load.</summary>
     public bool IsTrialExpected
     {
@@ -144,13 +147,12 @@ public static class StepNotices
         var next = end == Event.RunPostponed && run.Rehearsal is not null ? "; see pcmk-kpatch rehearse --follow" : "";
         yield return new Notice(end, run.Node, run.Reason + next) { Run = run };
         if (step.IsRolloutComplete)
-        {
-            var complete = run.Patch is { } patch
-                ? $"all nodes with kernel {patch.Release} have {patch.Name}, and no patch is due"
-                : "no patch and no reboot is due on any node";
-            yield return new Notice(Event.RolloutFinished, run.Node, complete) { Run = run };
-        }
+            yield return new Notice(Event.RolloutFinished, run.Node, DescribeComplete(run, step.LeftOut)) { Run = run };
     }
+
+    /// <inheritdoc cref="StepResult.LeftOut"/>
+    public static IReadOnlyList<string> FindLeftOut(PatchModule? patch, ClusterView view) =>
+        [.. view.Nodes.Where(node => !node.IsMember && patch?.IsMissingOn(node) == true).Select(node => node.Name)];
 
     /// <summary>
     /// True if every other member publishes that nothing is due, and has this patch if it runs the same kernel. False
@@ -158,6 +160,21 @@ public static class StepNotices
     /// </summary>
     public static bool IsRolloutComplete(PatchModule? patch, ClusterView view) =>
         view.Nodes.Where(node => node.IsMember && node.Name != view.LocalNode).All(node => IsUpToDate(node, patch));
+
+    private static string DescribeComplete(Run run, IReadOnlyList<string> leftOut)
+    {
+        var done = run switch
+        {
+            { Work.IsUndo: true } => "the update is taken back on all cluster nodes",
+            { Update: not null } => "all cluster nodes have the update",
+            { Patch: { } patch } => $"all cluster nodes with kernel {patch.Release} have {patch.Name}",
+            _ => "no patch and no reboot is due on any cluster node",
+        };
+        return leftOut.Count == 0
+            ? done
+            : $"{done}. But you must load {run.Patch!.Name} by hand on {string.Join(", ", leftOut)}, because no run "
+                + "starts on a remote or guest node";
+    }
 
     private static bool IsUpToDate(NodeView node, PatchModule? patch) =>
         node.Online && node[AttributeNames.Kernel].Length > 0

@@ -135,7 +135,7 @@ internal static class ReportPage
         var ofSkipped = Table($"Skipped packages {of}", ["Package", "Version", "Why"], skipped);
         var drained = $"Resources that moved or stopped because of the drain {of}";
         return $"""
-            <h4>{Html.Name(run.Node)}: {Coloured(run.Outcome, run.Word)}</h4>
+            <h4>{Html.Name(run.Node)}: {Coloured(run.Outcome, ReportWords.Result(run))}</h4>
             <dl>
             {Fact("Why", run.Why.Length > 0 ? Html.Text(run.Why) : null)}
             {Fact("Delay", ReportWords.Postponed(run))}

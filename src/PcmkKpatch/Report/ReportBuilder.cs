@@ -202,6 +202,8 @@ internal sealed class ReportBuilder(
     {
         if (node.WhyNotPatched is { } why)
             return $"not patched: {why}";
-        return node.Online ? NodeState.ToShow(node) ?? "state unknown" : "offline";
+        if (!node.Online)
+            return "offline";
+        return NodeState.ToShow(node) is { } state ? NodeState.Parse(state).InWords() : "state unknown";
     }
 }

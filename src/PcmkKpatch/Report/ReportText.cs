@@ -5,7 +5,9 @@ internal static class ReportText
 {
     private const int Indent = 10;
 
-    public static string Of(RolloutReport report)
+    /// <param name="report">The report.</param>
+    /// <param name="isDetailed">You have asked for one run. Then it also has the phases and the build id.</param>
+    public static string Of(RolloutReport report, bool isDetailed = false)
     {
         var text = new StringWriter();
         void Line(string head, string? value) => TerminalText.WriteWrapped(text, head, value, Indent);
@@ -18,18 +20,18 @@ internal static class ReportText
         foreach (var rollout in report.Rollouts.Reverse())
         {
             text.Write("\n");
-            WriteRollout(Line, rollout);
+            WriteRollout(Line, rollout, isDetailed);
             foreach (var run in rollout.Runs)
             {
                 text.Write("\n");
-                WriteRun(text, Line, run);
+                WriteRun(text, Line, run, isDetailed);
             }
         }
 
         return text.ToString();
     }
 
-    private static void WriteRollout(Action<string, string?> line, ReportedRollout rollout)
+    private static void WriteRollout(Action<string, string?> line, ReportedRollout rollout, bool isDetailed)
     {
         line("Rollout", rollout.Summary);
         foreach (var part in rollout.Unknown)
@@ -38,11 +40,13 @@ internal static class ReportText
         line("Took", ReportWords.Took(rollout));
         line("Down", ReportWords.Interruptions(rollout));
         line("Tried", ReportWords.Trials(rollout));
-        line("By", List(rollout.StartedBy));
+        // Most runs are started by the agent. A name may contain a comma.
+        var people = rollout.StartedBy.Where(name => name != WorkerUnit.ByTheCluster).ToList();
+        line("By", people.Count > 0 ? string.Join("; ", people) : null);
         line("Requested", rollout.Requested is { } asked ? TimeText.Utc(asked) : null);
         foreach (var patch in rollout.Patches)
         {
-            line("Patch", ReportWords.Patch(patch));
+            line("Patch", ReportWords.Patch(isDetailed ? patch : patch with { Build = null }));
             line("  Before", List(patch.From) ?? ReportWords.NoPatchBefore);
             line("  Fixes", ReportWords.Cves(patch));
         }
@@ -53,16 +57,17 @@ internal static class ReportText
         line("No run on", List(idle.Where(node => node.Now is null).Select(node => node.Name)));
     }
 
-    private static void WriteRun(StringWriter text, Action<string, string?> line, ReportedRun run)
+    private static void WriteRun(StringWriter text, Action<string, string?> line, ReportedRun run, bool isDetailed)
     {
         string Returned(string resource) => ReportWords.Returned(run, resource);
         TerminalText.WriteWrapped(text, "", $"{run.Node}: {ReportWords.Run(run)} (run {run.Id})", 0);
         line("  Why", run.Why.Length > 0 ? run.Why : null);
         line("  Delay", ReportWords.Postponed(run));
-        line("  By", run.StartedBy);
+        line("  By", run.StartedBy != WorkerUnit.ByTheCluster && run.PackageCount is null ? run.StartedBy : null);
         line("  Waited", run.WaitedSeconds is { } waited ? $"{ReportWords.Time(waited)} for its turn" : null);
         line("  Began", TimeText.Utc(run.Began) + (run.IsOpen ? "" : $", ended {TimeText.Utc(run.Ended)}"));
-        line("  Phases", List(run.Phases.Select(phase => $"{phase.Name} {ReportWords.Time(phase.Seconds)}")));
+        if (isDetailed)
+            line("  Phases", List(run.Phases.Select(phase => $"{phase.Name} {ReportWords.Time(phase.Seconds)}")));
         line("  Kernel", ReportWords.Kernels(run));
         line("  Patch", ReportWords.Patches(run));
         line("  Updated", ReportWords.Packages(run));
@@ -72,8 +77,7 @@ internal static class ReportText
             line("  Skipped", skipped.ToString());
         line("  Moved", List(run.Moved.Select(move => ReportWords.Moved(run, move))));
         line("  Stopped", List(run.Stopped));
-        if (run.Moved.Count + run.Stopped.Count > 0)
-            line("  Back", List(run.Back.Select(Returned)) ?? "nothing: what had moved did not return");
+        line("  Back", List(run.Back.Select(Returned)));
         line("  Others", List(run.ReturnDownSeconds.Keys.Except(run.Back).Select(Returned)));
         foreach (var found in run.Evidence.SelectMany(found => found.Split('\n')).Where(found => found.Length > 0))
             text.Write($"{"  Found",-Indent}{PlainText.Clean(found, Terminal.LongestLine)}\n");
@@ -92,8 +96,20 @@ internal static class ReportWords
     public const string NoRun = "no run";
 
     /// <summary>How the last run of the node ended, or that none is known.</summary>
-    public static string Result(ReportedRollout rollout, ReportedNode node) =>
-        node.Word ?? (rollout.Unknown.Any(part => part.Node == node.Name) ? "unknown" : NoRun);
+    public static string Result(ReportedRollout rollout, ReportedNode node)
+    {
+        if (rollout.Runs.LastOrDefault(run => run.Node == node.Name) is { } last)
+            return Result(last);
+        return rollout.Unknown.Any(part => part.Node == node.Name) ? "unknown" : NoRun;
+    }
+
+    /// <summary>The verdict of an update is that of its last part, such as the load of a patch.</summary>
+    public static string Result(ReportedRun run) => run switch
+    {
+        { PackageCount: null or 0 } or { Outcome: not PastRollout.Patched } => run.Word,
+        { IsUndo: true } => "update taken back",
+        _ => "updated",
+    };
 
     /// <summary>How long the rollout took.</summary>
     public static string Took(ReportedRollout rollout) => AtLeast(rollout, Time(rollout.Seconds));
@@ -149,7 +165,7 @@ internal static class ReportWords
     public static string Run(ReportedRun run)
     {
         var away = run.AwaySeconds is { } seconds ? $", away for {Time(seconds)}" : "";
-        return $"{run.Word}; took {Took(run)}{away}";
+        return $"{Result(run)}; took {Took(run)}{away}";
     }
 
     /// <summary>The old and the new kernel; null if the run has not rebooted its node.</summary>

@@ -168,7 +168,10 @@ public sealed class LiveStatusTests
         Assert.That($"{remote.State}: {remote.Detail}", Does.StartWith("not patched: it is a remote node"));
     }
 
-    [TestCase("drain: still active here: db", "drain", "still active here: db")]
+    [TestCase("drain: still active here: db", "draining", "still active here: db")]
+    [TestCase("unstandby rehearsal", "returning", "")]
+    [TestCase("patched", "done", "")]
+    [TestCase("refused gate.command: no", "waiting", "no")]
     [TestCase("a-later-phase: it works", "a-later-phase", "it works")]
     [TestCase("pause: watching (60 s, until 2026-11-27T05:31:00Z)", "pause", "watching")]
     [TestCase("waiting schedule.window: no window is open", "waiting", "no window is open")]

@@ -100,6 +100,23 @@ public sealed class NoticeTests
                     Node("far", "idle", "5.14", "none") with { IsMember = false })),
             Is.True);
 
+    [TestCase("5.14", "none", true)]
+    [TestCase("5.14", "kpatch_1", false)]
+    [TestCase("6.1", "none", false)]
+    public void the_end_of_a_rollout_names_a_remote_node_that_lacks_the_patch(string kernel, string patch, bool isNamed)
+    {
+        var view = View(Node("far-away", "idle", kernel, patch) with { IsMember = false });
+        var step = StepResult.Done("", Views.Run with { Verdict = Verdict.Patched, Patch = s_patch }) with
+        {
+            IsRolloutComplete = true,
+            LeftOut = StepNotices.FindLeftOut(s_patch, view),
+        };
+
+        var text = StepNotices.Find(step).Single(notice => notice.Event == Event.RolloutFinished).Why;
+
+        Assert.That((text.Contains("far-away"), text.Contains("all nodes")), Is.EqualTo((isNamed, false)), text);
+    }
+
     private static ClusterView View(params NodeView[] nodes) =>
         Views.Cluster with { LocalNode = "here", Nodes = nodes };
 

@@ -237,6 +237,17 @@ public sealed class RolloutHistoryTests
             Is.EqualTo("rebooted into a new kernel: n1, n2"));
     }
 
+    [TestCase(false, "update: done on n1; unchanged after a failed trial: n2")]
+    [TestCase(true, "undo of an update: done on n1; unchanged after a failed trial: n2")]
+    public void an_update_is_called_an_update_although_it_has_loaded_a_patch(bool isUndo, string summary)
+    {
+        PastRun[] runs = [Ended("n1", "b1", 1, "patched"), Ended("n2", null, 2, "trial-failed")];
+
+        var updates = runs.Select(run => run with { Summary = run.Summary with { Update = "u1", IsUndo = isUndo } });
+
+        Assert.That(new PastRollout([.. updates]).Summary, Is.EqualTo(summary));
+    }
+
     [Test]
     public void an_unfinished_run_is_shown_with_its_phases_so_far()
     {

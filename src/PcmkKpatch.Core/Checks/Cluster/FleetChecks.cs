@@ -11,7 +11,7 @@ public static class FleetChecks
     /// </summary>
     public static IEnumerable<Issue> CheckOthersAreInService(ClusterView view) => view.Nodes
         .Where(node => node.Name != view.LocalNode && NodeState.Parse(node.State).RunPhase?.IsOutOfService() == true)
-        .Select(node => Catalogue.FleetAway.With(node.Name, node.State));
+        .Select(node => Catalogue.FleetAway.With(node.Name, NodeState.Parse(node.State).InOneWord()));
 
     /// <summary>
     /// As long as a node says nothing, it is unknown whether it is its turn, and which kernel it starts next.

@@ -141,6 +141,7 @@ internal sealed class ReleaseSteps(RunContext context) : PhaseSteps(context)
         {
             IsRolloutHalted = token is { State: TokenState.Halted or TokenState.Parked },
             IsRolloutComplete = run.Verdict.IsSuccess() && StepNotices.IsRolloutComplete(run.Patch, view),
+            LeftOut = StepNotices.FindLeftOut(run.Patch, view),
         });
     }
 

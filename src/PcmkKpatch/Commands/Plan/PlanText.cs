@@ -116,7 +116,7 @@ internal static class PlanText
             null => "it is not known whether a patch is due",
         };
         var here = node.ReadNow ? " (this node)" : "";
-        var state = node.ReadNow || node.State is null ? "" : $" (state: {node.State})";
+        var state = node.ReadNow || node.State is null ? "" : $" (state: {NodeState.Parse(node.State).InWords()})";
         return $"{node.Name}{here}: kernel {node.Kernel ?? "unknown"}, {patch}; {due}{state}";
     }
 

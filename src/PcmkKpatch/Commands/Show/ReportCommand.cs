@@ -23,7 +23,7 @@ internal sealed class ReportCommand(IHost host, IKernel kernel)
                 else if (parsed.GetValue(json))
                     Terminal.PrintJson(report, CommandJson.Default.RolloutReport);
                 else
-                    Console.Out.Write(ReportText.Of(report));
+                    Console.Out.Write(ReportText.Of(report, isDetailed: parsed.GetValue(run) is not null));
                 return Exit.NothingToDo;
             })
         {

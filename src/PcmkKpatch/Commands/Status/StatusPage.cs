@@ -13,12 +13,19 @@ internal sealed class StatusPage(Situation query, StatusReport report)
             {
                 Kernel = status.Kernel ?? LiveNode.Unknown,
                 Patch = status.Patch ?? LiveNode.Unknown,
+                Update = new UpdateColumn(query).Describe(node),
             }),
     ];
 
     private Token? Token => query.Token;
 
     private bool IsRunning => Token is { State: TokenState.Held };
+
+    // No run is under way or waits for its trial, no update is requested, and you need not act.
+    private bool IsCalm => report is { WhatToDo: null, IsUnknown: false } && Token is null or { State: TokenState.Free }
+        && query is { TrialEnd: null, Update: null or { IsRefused: true } };
+
+    private (string Text, bool IsAdvice)? Reboot => IsCalm ? StatusNotes.DescribeReboot(query.View, _nodes) : null;
 
     public LiveStatusView View() =>
         new() { At = query.Now, Head = [.. Head()], Nodes = _nodes, Notes = [.. Details(), .. Outputs(), .. Notes()] };
@@ -28,8 +35,7 @@ internal sealed class StatusPage(Situation query, StatusReport report)
         var services = report.Services;
         yield return new("Services", services.Summary, services.AllRun == false ? Tone.Bad : Tone.Plain);
         yield return new("Rollout", report.Summary, ToneOfVerdict());
-        var hasRebootStep = DescribeReboots(report.Reboots.Where(reboot => reboot.NextStep is not null)).Any();
-        var otherwise = hasRebootStep ? "nothing urgent, but see Reboot below" : "nothing";
+        var otherwise = Reboot is { IsAdvice: true } ? "nothing urgent, but see Reboot below" : "nothing";
         yield return new("To do", report.WhatToDo ?? report.Hint ?? otherwise) { HasCommands = true };
         // If you must act, nobody knows when it ends.
         if (report.WhatToDo is not null || report.IsUnknown)
@@ -96,38 +102,35 @@ internal sealed class StatusPage(Situation query, StatusReport report)
             yield return new("Approved", approved) { HasCommands = true };
         if (report.Rehearsal is { } rehearsal)
             yield return new("Rehearse", rehearsal.ToString()) { HasCommands = true };
-        foreach (var reboot in DescribeReboots(report.Reboots))
+        if (Reboot is var (reboot, _))
             yield return new("Reboot", reboot) { HasCommands = true };
+        if (IsCalm && StatusNotes.DescribeImbalance(query) is { } imbalance)
+            yield return new("Balance", imbalance) { HasCommands = true };
         foreach (var drift in report.Drifts.Where(IsWorthALine))
         {
             var comparison = drift.Command is { } command ? $". To compare them: {command}" : "";
             yield return new("Differs", drift.Why + comparison) { HasCommands = true };
         }
 
-        if (Token is { State: TokenState.Halted or TokenState.Parked })
-            yield return new("Since", $"{Token.Since} (run {Token.Run})");
+        if (Token is { State: TokenState.Halted or TokenState.Parked, Time: { } since })
+            yield return new("Since", TimeText.Utc(since));
         if (Token?.Next is { } next)
             yield return new("Next", next);
-        if (report.LastRollout is { } last && Token is not { State: TokenState.Held or TokenState.Parked })
+        if (report.LastRollout is { } last && Token is null or { State: TokenState.Free or TokenState.Unreadable })
             yield return new("Last", last.Summary);
     }
 
-    // The table shows the kernel and the patch of each node, and whether they are unknown. Since when they have
-    // differed only matters if nothing else explains it.
-    private bool IsWorthALine(Issue drift) =>
-        drift.Id == Catalogue.FleetKernelDrift.Id || drift.Id == Catalogue.FleetPatchDrift.Id
-            ? !IsRunning && report.WhatToDo is null
-            : drift.Id != Catalogue.FleetUnknown.Id;
+    // The table shows the kernel, the patch and the update of each node, and whether they are unknown. Since when they
+    // have differed only matters if nothing else explains it.
+    private bool IsWorthALine(Issue drift)
+    {
+        if (drift.Id == Catalogue.FleetKernelDrift.Id || drift.Id == Catalogue.FleetPatchDrift.Id)
+            return !IsRunning && report.WhatToDo is null;
+        return drift.Id != Catalogue.FleetUnknown.Id && !_nodes.Exists(node => node.Update.Length > 0);
+    }
 
     private bool IsQuarantineExplained(string patch) => report.Summary.Contains(patch, StringComparison.Ordinal)
         && report.Summary.Contains("quarantined", StringComparison.Ordinal);
-
-    private IEnumerable<string> DescribeReboots(IEnumerable<RebootStatus> reboots) =>
-        RebootStatus.Describe(reboots.Where(HasAnswered));
-
-    // A node answers within minutes after its agent has started, and after it has got a patch.
-    private bool HasAnswered(RebootStatus reboot) => query.View.Node(reboot.Node) is { } node
-        && node.Published(AttributeNames.Reboot) is not null && !RebootNeed.Of(node).IsOutdated;
 
     private static string Duration(TimeSpan time) =>
         time.TotalSeconds < 10 ? $"{time.TotalSeconds:0} s" : TimeText.Duration(time);

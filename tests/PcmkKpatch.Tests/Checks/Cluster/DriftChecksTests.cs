@@ -146,7 +146,10 @@ public sealed class DriftChecksTests
             With("a", "rpm=1 corosync=3.1.7"), With("b", "rpm=1 corosync=3.1.7"), With("c", "rpm=2 corosync=3.1.8"));
         Expect(
             view,
-            (Catalogue.FleetPackageDrift.Id, "set 1 with corosync 3.1.7 on a, b; set 2 with corosync 3.1.8 on c"));
+            (Catalogue.FleetPackageDrift.Id, "corosync 3.1.7 on a, b; corosync 3.1.8 on c"));
+        Expect(
+            Of(With("a", "rpm=ad68bce7"), With("b", "rpm=ff00ff00")),
+            (Catalogue.FleetPackageDrift.Id, "one set on a; another set on b"));
         string? CommandOn(string node) => DriftChecks.Find(view with { LocalNode = node }).Single().Command;
         Assert.That(CommandOn("b"), Is.EqualTo("diff <(rpm -qa | sort) <(ssh c rpm -qa | sort)"));
         Assert.That(CommandOn("c"), Is.EqualTo("diff <(rpm -qa | sort) <(ssh a rpm -qa | sort)"));

@@ -46,19 +46,21 @@ internal sealed partial class ReportTests : IDisposable
                     "Report the last rollout, as n1 knows it; times are in UTC, by each node's own clock",
                     "Rollout kpatch_5_14_0_362_8_1_1_3: patched on n1; stalled on n2 ",
                     "Began 2026-01-27 21:58:04 UTC Took 3 min 36 s Down 8 interruptions: 4 of vip (10 s), "
-                        + "2 of mail (2.0 s), 2 of pinned (2 min 52 s) By the agent ",
-                    "Patch kpatch_5_14_0_362_8_1_1_3 for kernel 5.14.0-362.8.1.el9_3.x86_64, build ab03, of "
+                        + "2 of mail (2.0 s), 2 of pinned (2 min 52 s) Patch ",
+                    "Patch kpatch_5_14_0_362_8_1_1_3 for kernel 5.14.0-362.8.1.el9_3.x86_64, of "
                         + "kpatch-patch-5_14_0-362_8_1-1-3.el9_3.x86_64; on n1, n2 Before kpatch_5_14_0_362_8_1_1_2 ",
                     "No result of n3: state unknown",
                     "n1: patched; took 97 s, away for 85 s (run run-1) ",
-                    "n2: stalled; took 96 s, away for 87 s (run run-2) Why on n2: it did not end By the agent ",
-                    "Phases gate 0.6 s, standby 0.5 s, drain 22 s, load 60 s, reverse 4.0 s, unstandby 0.3 s, "
-                        + "confirm 8.6 s, release 0.0 s ",
+                    "n2: stalled; took 96 s, away for 87 s (run run-2) Why on n2: it did not end Began ",
                     "Moved vip to n3 (down for 3.0 s), web to n3 Stopped pinned Back vip (down for 2.0 s), pinned "
                         + "Others mail (down for 1.0 s) Found 1234 n2: Found [<0>] do_wait+0x5a/0x1b0 ",
                     "Note n1, n2, n3: it is not known whether the reboot can wait: ",
                 ])
             Assert.That(words, Does.Contain(part));
+        Assert.That(words, Does.Not.Match("Phases|build ab03|the agent"));
+        Assert.That(
+            Words(Report("run-2").Output),
+            Does.Contain(", build ab03, ").And.Contain("Phases gate 0.6 s, standby 0.5 s, drain 22 s, load 60 s, "));
         Assert.That(
             answer.Output.Split('\n')
                 .Where(line => line.Length > 80 && !line.StartsWith("  Found", StringComparison.Ordinal)),

@@ -17,6 +17,11 @@ public sealed class StatusPageTests
     private static readonly DateTimeOffset s_now = new(2026, 11, 27, 5, 30, 0, TimeSpan.Zero);
     private static readonly DateTimeOffset s_since = s_now.AddSeconds(-50);
 
+    private static readonly UpdateRequest s_update = new UpdateRequest
+    {
+        Id = "u1", Kernel = Kernel, Nodes = ["node1", "node2", "node3"], By = "anna", Since = s_now.AddHours(-1),
+    }.WithReady("node1").WithReady("node2").WithReady("node3");
+
     private static readonly Dictionary<string, Func<Situation>> s_cases = new()
     {
         ["healthy"] = () => Of(Token.Free, Nodes(3, _ => (New, "idle")), Ended("node2", Verdict.Patched)),
@@ -28,6 +33,9 @@ public sealed class StatusPageTests
             $"{Warning}; not rebooted, because {Catalogue.RebootClusterDisabled.With("node2")}"),
         ["quarantine"] = Quarantined,
         ["quarantine-over"] = () => WithQuarantine(Of(Token.Free, Nodes(3, _ => ($"{New}0", "idle")))),
+        ["failed-update"] = FailedUpdate,
+        ["reboot-needed"] = () => NeedingReboot(Of(Token.Free, Nodes(3, _ => (New, "idle")))),
+        ["on-one-node"] = OnOneNode,
         ["dead-peer"] = DeadPeer,
         ["wrong-parameter"] = WrongParameter,
     };
@@ -57,9 +65,24 @@ public sealed class StatusPageTests
         Assert.That(words.Split("unhealthy after the load"), Has.Length.EqualTo(2));
     }
 
-    private static LiveStatusView View(string name)
+    [Test]
+    public void after_a_failed_trial_the_table_blames_the_node_that_has_the_update() => Assert.That(
+        View("failed-update").Nodes.Select(node => $"{node.Name} {node.Update} {node.State}"),
+        Is.EqualTo(["node1 not installed waiting", "node2 not installed waiting", "node3 installed failed"]));
+
+    [Test]
+    public void the_reboot_is_not_mentioned_in_an_incident_or_if_an_update_is_requested()
     {
-        var query = s_cases[name]();
+        var calm = s_cases["reboot-needed"]();
+        Situation[] all = [calm, calm with { Update = s_update }, NeedingReboot(Parked(Warning))];
+
+        Assert.That(all.Select(seen => View(seen).Notes.Count(line => line.Word == "Reboot")), Is.EqualTo([1, 0, 0]));
+    }
+
+    private static LiveStatusView View(string name) => View(s_cases[name]());
+
+    private static LiveStatusView View(Situation query)
+    {
         var here = query.View.Local![AttributeNames.Patch];
         var report = StatusCommand.Report(query, Views.Kernel with { Release = Kernel });
         var nodes = report.Nodes
@@ -90,6 +113,51 @@ public sealed class StatusPageTests
         var reason = $"node2 crashed in phase soak soon after the load of {New}, so that patch is quarantined";
         var token = Token.Halted("node2", "04caa798404e", "b", s_since, reason);
         return WithQuarantine(Of(token, Nodes(3, _ => (Old, WaitingFor(token))), Ended("node2", Verdict.NodeDown)));
+    }
+
+    // node2 has waited for the trial of node3, and has halted the rollout.
+    private static Situation FailedUpdate()
+    {
+        const string Reason = "node3 lost db in its trial under load with the update, so no other node gets that";
+        var token = Token.Halted("node2", "04caa798404e", "b", s_since, Reason) with
+        {
+            Failure = new(Verdict.TrialFailed, "node3", Suspect.Packages),
+        };
+        string[] states = [WaitingFor(token), $"trial-failed: {Reason}", "idle"];
+        static string Report(string? update) => new NodeReport(new Possession(Kernel, [Old], update)).Text;
+        return Of(token, Nodes(3, i => (Old, states[i - 1]))) with
+        {
+            Update = s_update.WithDone("node3"),
+            ReportTexts = new Dictionary<string, string>
+            {
+                ["node1"] = Report(null), ["node2"] = Report(null), ["node3"] = Report("u1"),
+            },
+        };
+    }
+
+    private static Situation NeedingReboot(Situation seen)
+    {
+        var need = new RebootNeed(RebootAnswer.Reboot, "the severities of its open CVEs are unknown")
+        {
+            Open = 14, Cves = ["CVE-2026-1", "CVE-2026-2"], Advice = RebootAdvice.RateCves,
+        };
+        NodeView Publish(NodeView node)
+        {
+            LivePatch patch = new(node[AttributeNames.Patch], Enabled: true, InTransition: false, BuildId: null);
+            var text = need.TextOf(Views.Kernel with { Release = Kernel, Patches = [patch] });
+            var attributes = new Dictionary<string, string>(node.Attributes) { [AttributeNames.Reboot] = text };
+            return node with { Attributes = attributes };
+        }
+
+        return seen with { View = seen.View with { Nodes = [.. seen.View.Nodes.Select(Publish)] } };
+    }
+
+    private static Situation OnOneNode()
+    {
+        var last = Ended("node2", Verdict.Patched).Runs[0] with { Drain = new() { Moved = [new("web", "node1")] } };
+        var seen = Of(Token.Free, Nodes(2, _ => (New, "idle")), new NodeHistory("node2", [last]));
+        ResourceView[] services = [Views.Resource("db", "node1"), Views.Resource("web", "node1")];
+        return seen with { View = seen.View with { Resources = services } };
     }
 
     private static Situation DeadPeer()

@@ -80,13 +80,13 @@ def test_the_live_view_shows_a_rollout_and_needs_little_cpu_time(rollout):
     screens = frames(screen[:screen.index(LEAVE)])
     assert max(len(line) for shown in screens for line in shown) <= 80
     assert max(len(shown) for shown in screens) <= 24, max(screens, key=len)
-    order = ["drain", "loading", "soak", "returning"]
+    order = ["draining", "loading", "soak", "returning"]
     for node in ("node1", "node2", "node3"):
         states = states_of(node, screens)
         # A short phase may not appear on any screen. The others appear in their order, and the node is idle at the end.
         seen = [state for state in states if state in order]
         assert seen == [state for state in order if state in seen] and {"loading", "soak"} & set(seen), f"{node}: {states}"
-        assert states[-1] in ("patched", "idle"), f"{node}: {states}"
+        assert states[-1] in ("done", "idle"), f"{node}: {states}"
     everything = "\n".join(line for shown in screens for line in shown)
     assert re.search(r"node\d +online .* waiting$", everything, re.M)
     assert len(set(re.findall(r"Soak +\[[#-]+\] (\d+) s of 20 s left", everything))) > 3, "the soak is counted down"
