@@ -6,6 +6,9 @@ namespace PcmkKpatch.Commands;
 /// <summary>Follows a request until all nodes are ready for it. With --wait, until it has ended.</summary>
 internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wish)
 {
+    // The tool would advise you to start the cluster, which must not happen during an update.
+    private const string SeeStatus = "see: pcmk-kpatch status";
+
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_slowPoll = TimeSpan.FromSeconds(5);
 
@@ -34,6 +37,17 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
         return open?.Id == awaited.Id || isRecent ? Follow(open ?? awaited) : null;
     }
 
+    /// <summary>The cluster does not answer. This node may have left it for this very update.</summary>
+    public UpdateReport FollowWithoutCluster(string why)
+    {
+        var stored = Fact.Try(CibOnDisk.Read).OrNull()?.Update;
+        if (stored is null || !wish.IsRepeatOf(stored))
+            return new(UpdateEnd.Unknown, why);
+        return wish.Waits
+            ? Follow(stored)
+            : new(UpdateEnd.Unknown, "the update is requested, but the cluster does not answer", SeeStatus);
+    }
+
     public UpdateReport Follow(UpdateRequest request)
     {
         if (wish.Waits)
@@ -50,10 +64,10 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
         {
             // This node may be out of the cluster for its own run.
             var asked = Fact.Try(() => StatusQuery.Begin(host)());
-            if (!asked.IsKnown(out var query, out var unknown))
+            if (!asked.IsKnown(out var query, out _))
             {
                 if (!wish.Waits || HasLasted(true))
-                    return new(UpdateEnd.Unknown, $"{unknown}. The update continues", "see: pcmk-kpatch status");
+                    return new(UpdateEnd.Unknown, "the cluster does not answer. The update continues", SeeStatus);
                 continue;
             }
 

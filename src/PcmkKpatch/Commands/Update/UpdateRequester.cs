@@ -15,6 +15,18 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
 
     public int Execute()
     {
+        try
+        {
+            return Request();
+        }
+        catch (ToolFailedException e) when (wish.AsJson || wish.Waits)
+        {
+            return Follower.FollowWithoutCluster(e.Message).Print(wish.AsJson);
+        }
+    }
+
+    private int Request()
+    {
         if (Follower.Continue() is { } result)
             return result.Print(wish.AsJson);
         // The CIB has whole seconds.
