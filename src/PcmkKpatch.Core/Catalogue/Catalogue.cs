@@ -53,6 +53,10 @@ public static partial class Catalogue
     /// <summary>True if this version knows the issue, and you must fix something.</summary>
     public static bool IsProblem(string id) => ById.TryGetValue(id, out var kind) && !kind.IsNormal;
 
+    /// <summary>That id says that a patch is quarantined.</summary>
+    public static bool IsOfQuarantine(string id) =>
+        id == PatchQuarantined.Id || id == PatchQuarantinedElsewhere.Id || id == PatchRejected.Id;
+
     // The cluster as a whole
 
     public static readonly IssueKind ClusterSelf = new(
@@ -114,8 +118,7 @@ public static partial class Catalogue
     public static readonly IssueKind TokenMissing = new(
         "token.missing",
         "no rollout is allowed",
-        "allow it: pcmk-kpatch resume. If an earlier one was halted, first see why: pcmk-kpatch report. Before the "
-            + "first one, rehearse: pcmk-kpatch rehearse (services fail over)")
+        "see how to allow it: pcmk-kpatch status")
     { IsNormal = true, ActionRequired = true };
 
     public static readonly IssueKind TokenHeld = new(
@@ -154,7 +157,7 @@ public static partial class Catalogue
     public static readonly IssueKind TokenHalted = new(
         "token.halted",
         "{node} halted the rollout at {since}: {reason}",
-        "fix the cause, then run: pcmk-kpatch resume")
+        "see what to do: pcmk-kpatch status")
     { IsReportedElsewhere = true, ActionRequired = true };
 
     public static readonly IssueKind TokenUnreadable = new(

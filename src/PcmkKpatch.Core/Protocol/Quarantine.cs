@@ -17,6 +17,13 @@ public sealed record Quarantine(string Node, string Boot, string Patch, string B
     /// <summary>The approved file rejects the patch. No node of this cluster has crashed.</summary>
     public bool IsRejection => Boot == Rejected;
 
+    /// <summary>Stands for it among the resumed runs. Another crash with the same patch has another id.</summary>
+    public string Id => string.Concat($"q{Build}{Boot}".Where(char.IsAsciiLetterOrDigit));
+
+    /// <summary>There is a quarantine, and you have typed "resume" after each. Then they need no action.</summary>
+    public static bool AreAcknowledged(IReadOnlyList<Quarantine> all, IReadOnlyList<string> resumed) =>
+        all.Count > 0 && all.All(one => resumed.Contains(one.Id));
+
     /// <param name="patch">Its name, if you know a better one than <see cref="Patch"/>.</param>
     public Issue ToIssue(string? patch = null) => IsRejection
         ? Catalogue.PatchRejected.With(patch ?? Patch)

@@ -50,6 +50,14 @@ public static class OperatorRules
             _ => $"no update waits for a repair on this node. {NameHolder(readToken(), run?.Node)}",
         };
 
+    /// <summary>Null if the token allows "update --undo".</summary>
+    public static string? FindWhyNoUndo(Token? token) => token switch
+    {
+        { State: TokenState.Held } => $"{token.Node} is in its run",
+        { State: TokenState.Parked, Use: not TokenUse.Update } => $"{token.Node} is parked",
+        _ => null,
+    };
+
     private static string NameHolder(Token? token, string? here) =>
         token is { State: TokenState.Held or TokenState.Parked } && token.Node != here
             ? $"{token.Node} is {(token.State == TokenState.Parked ? "parked" : "in its run")}. See what to do there: "

@@ -198,22 +198,26 @@ internal sealed class SimAdmin(World world)
     }
 
     /// <summary>pcmk-kpatch abort on that node.</summary>
-    public void Abort(SimNode node)
+    public void Abort(SimNode node) => _ = TryAbort(node);
+
+    /// <summary>The same. Returns why it refuses, or null.</summary>
+    public string? TryAbort(SimNode node)
     {
         if (!node.PoweredOn)
-            return;
+            return $"{node} is down";
         var journal = new JournalEntry(node.Disk.Journal, node.Disk.Damaged ? "damaged" : null);
         var plan = OperatorRules.Abort(journal, () => node.Name, () => node.Partition?.Cib.ParsedToken);
         world.Trace.Note(world.Now, "admin", $"abort on {node}:", plan);
         if (plan.Refusal is not null)
-            return;
+            return plan.Refusal;
         world.Laws.AbortRequested(node);
         node.IsAbortRequested |= plan.WritesRequest;
         node.Aborts++;
         if (node.Worker.Runs)
-            return;
+            return null;
         node.Runtime.NoteStart(isByHand: false);
         node.Worker.Start();
+        return null;
     }
 
     /// <summary>What a parked run asks for: a reboot if the kernel is stuck, or else an abort.</summary>
@@ -238,7 +242,7 @@ internal sealed class SimAdmin(World world)
             if (plan.Cancels is not null)
                 CancelRehearsal();
             if (plan.Refusal is null)
-                new Halts(ports.Halts).Resume(token);
+                new Halts(ports.Halts).Resume(token, partition.Cib.Quarantines);
             ChangeToken(partition, plan.Next);
         }
     }
@@ -248,6 +252,22 @@ internal sealed class SimAdmin(World world)
 
     /// <summary>The same without checking the power: perhaps only the cluster software was stopped there.</summary>
     public void ReleaseUnchecked() => Release(_ => true);
+
+    /// <summary>Removes what the world has planted on the node, and his own standby. He types no command.</summary>
+    public void FixCauses(SimNode node)
+    {
+        node.NextLoad = LoadOutcome.Accept;
+        node.Packages.NextOutcome = TransactionOutcome.Complete;
+        node.InstallFails = node.NewerKernelPanics = false;
+        node.Disk.Boot.FailsAt = null;
+        node.Kernel.ForgetErrorUnderLoad();
+        // Only a reset ends the task that holds up the transition.
+        if (node is { Disk.Journal: null or { Phase: Phase.Acquire }, Kernel.InTransition: true })
+            node.PowerOff("the administrator reboots it");
+        if (node.Partition?.Cib.Configuration.Standby.GetValueOrDefault(node.Name) == "on")
+            StandbyOff(node);
+        TransientStandbyOff(node);
+    }
 
     /// <summary>
     /// What the checks ask for: pcmk-kpatch quarantine --clear, rmmod of a module without effect, and a reboot of a

@@ -9,6 +9,9 @@ internal sealed class SimUpdates(World world)
     /// <summary>The request in the largest partition.</summary>
     public UpdateRequest? Request => Largest?.Cib.ParsedUpdate;
 
+    /// <summary>The hook has made the last update, so dnf cannot take it back.</summary>
+    public bool WasByHook { get; private set; }
+
     private Partition? Largest => world.Cluster.Partitions.MaxBy(partition => partition.Members.Count);
 
     /// <summary>The repositories get a newer kernel with its live patch, and no other patch is due.</summary>
@@ -25,7 +28,7 @@ internal sealed class SimUpdates(World world)
     public void Place(string kernel = SimKernel.NewerRelease, UpdateKind kind = default, TimeSpan? after = null)
     {
         var request = CreateRequest(kernel, kind);
-        _lastUpdate = request.Id;
+        (_lastUpdate, WasByHook) = (request.Id, request.AsksForHook);
         Write(request with { At = request.Since + after });
     }
 
@@ -50,8 +53,7 @@ internal sealed class SimUpdates(World world)
         var token = world.Cluster.TokenNow;
         var hasUpdate = world.Nodes.Exists(node => node.Packages.Completed?.Id == _lastUpdate);
         var isWhole = world.Nodes.TrueForAll(node => node.Joined && node.Partition == Largest);
-        var isBusy = token is { State: TokenState.Held } or { State: TokenState.Parked, Use: not TokenUse.Update };
-        if (hasUpdate && isWhole && !isBusy)
+        if (hasUpdate && isWhole && OperatorRules.FindWhyNoUndo(token) is null)
             Undo();
         else if (tries > 1)
             world.After(TimeSpan.FromSeconds(7), () => UndoIfPossible(tries - 1));

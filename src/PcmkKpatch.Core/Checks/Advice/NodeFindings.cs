@@ -21,6 +21,11 @@ public sealed record NodeFindings(DateTimeOffset At, IReadOnlyList<Issue> Issues
         }
     }
 
+    /// <summary>The issues by today's parameter "gates". The node may have checked itself with another value.</summary>
+    public IEnumerable<Issue> Weigh(GateLevels levels) => Issues
+        .Select(issue => issue is { Kind.IsSettable: true, Severity: Severity.Error } ? levels.Weigh(issue) : issue)
+        .OfType<Issue>();
+
     /// <summary>Reads what a node published. Null if this version cannot read it.</summary>
     public static NodeFindings? Parse(string text)
     {

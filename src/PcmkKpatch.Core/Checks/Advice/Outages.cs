@@ -31,23 +31,10 @@ public sealed record Outages(ClusterView View, IReadOnlyList<Outage> Stuck, Outl
         return new(view, [.. stuck.Intersect(still)], outlook);
     }
 
-    public static string HowToStart(string node) =>
-        $"switch {node} on. If it runs, start its cluster: pcs cluster start {node.AsWord()}";
-
-    public static string HowToFence(string node) => $"see why: stonith_admin --history {node.AsWord()}. "
-        + $"If it is certainly powered off: pcs stonith confirm {node.AsWord()}";
-
     /// <summary>Null if there is no outage.</summary>
-    /// <param name="saidElsewhere">What you are told to do anyway.</param>
-    public Issue? ToIssue(string saidElsewhere = "")
-    {
-        if (Stuck.Count == 0)
-            return null;
-        var data = DescribeNewestData();
-        var steps = ListSteps(hasData: data.Length > 0)
-            .Where(step => !saidElsewhere.Contains(step, StringComparison.Ordinal));
-        return Catalogue.ClusterOutage.With(Outage.Describe(Stuck) + data, string.Join(". Then ", steps));
-    }
+    public Issue? ToIssue() => Stuck.Count == 0
+        ? null
+        : Catalogue.ClusterOutage.With(Outage.Describe(Stuck) + DescribeNewestData(), Step.Join(ListSteps()));
 
     /// <summary>That resource is one of those services, or is in one.</summary>
     public bool IsStuck(string resource) => Stuck.SelectMany(InstancesOf).Any(instance => instance.Id == resource);
@@ -66,29 +53,29 @@ public sealed record Outages(ClusterView View, IReadOnlyList<Outage> Stuck, Outl
         .Select(instance => AgentProfile.Of(instance).FindLastPrimary(instance.Id, Outlook))
         .FirstOrDefault(node => node is not null && View.Node(node) is not null);
 
-    private List<string> ListSteps(bool hasData)
+    internal List<Step> ListSteps()
     {
         var names = Stuck.Select(outage => outage.Resource).Distinct().ToList();
         var instances = Stuck.SelectMany(InstancesOf).ToList();
         if (View.Nodes.FirstOrDefault(node => node.Unclean) is { } unclean)
-            return [HowToFence(unclean.Name)];
+            return [new Step.ConfirmOff(unclean.Name)];
         if (instances.Exists(instance => !instance.Managed) || View.Nodes.Any(node => node.Maintenance))
-            return [HowToManage(names)];
+            return [new Step.Look(HowToManage(names))];
         var starts = View.Nodes.Where(node => node is { IsMember: true, Online: false })
-            .Select(node => HowToStart(node.Name)).ToList();
+            .Select(Step (node) => new Step.Start(node.Name)).ToList();
         var failed = instances.Where(instance => instance.Failed || instance.FailCount > 0)
             .Select(instance => instance.Bundle ?? instance.Id).Distinct().ToList();
         if (failed.Count > 0)
         {
+            var hasData = DescribeNewestData().Length > 0;
             var fix = hasData ? "Fix that only on the node that has the newest data" : "Fix that";
             var cleanups = string.Join(" && ", failed.Select(id => $"pcs resource cleanup {id.AsWord()}"));
-            return [.. starts, $"see why: crm_mon -1rf. {fix}. Then: {cleanups}"];
+            return [.. starts, new Step.Look($"see why: crm_mon -1rf. {fix}. Then: {cleanups}")];
         }
 
-        return starts.Count > 0
-            ? starts
-            : [$"see why: crm_resource --why --resource {names[0].AsWord()}. Only if that is what you want: "
-                + $"pcs resource disable {names.AsWords()}"];
+        var why = $"see why: crm_resource --why --resource {names[0].AsWord()}. Only if that is what you want: "
+            + $"pcs resource disable {names.AsWords()}";
+        return starts.Count > 0 ? starts : [new Step.Look(why)];
     }
 
     private string HowToManage(List<string> resources)

@@ -1,8 +1,55 @@
 namespace PcmkKpatch.Core.Checks;
 
-/// <summary>What the token says: about the run that holds it, or about the one that has halted the rollout.</summary>
+/// <summary>What the token says about the run that holds it.</summary>
 public sealed partial class Adviser
 {
+    /// <summary>Gives an issue of the token the steps that "status" shows. The situation is only read for it.</summary>
+    public static Issue Fit(Issue issue, Func<Situation> read)
+    {
+        IssueKind[] kinds = [Catalogue.TokenMissing, Catalogue.TokenHalted, Catalogue.TokenParked];
+        if (!kinds.Contains(issue.Kind))
+            return issue;
+        var adviser = new Adviser(read());
+        if (adviser.Token is null)
+            return issue with { Remedy = Step.Join(adviser.ListStepsToAllow()) };
+        var advice = adviser.AboutStaleReplica() ?? adviser.AboutToken();
+        var isHidden = issue.Id == Catalogue.TokenMissing.Id && advice is not null;
+        return issue with { Why = isHidden ? advice!.Summary : issue.Why, Remedy = advice?.WhatToDo ?? issue.Remedy };
+    }
+
+    /// <summary>What follows a successful rehearsal, if no rollout is allowed yet.</summary>
+    /// <param name="isPatchInstalled">You have installed a patch already, or a run does that.</param>
+    public static IReadOnlyList<Step> ListStepsAfterRehearsal(bool isPatchInstalled) => isPatchInstalled
+        ? [new Step.Resume("allow the rollout")]
+        : [new Step.Look($"install the patch on all nodes (RHEL: {Catalogue.HowToInstallPatch})"),
+            new Step.Resume("run")];
+
+    private static string Since(Token token) => token.Time is { } time ? TimeText.Utc(time) : token.Since;
+
+    private static Step.Start BringBack(string node) => new(node) { Instead = new Step.Remove(node) };
+
+    private static Advice AboutJoiningNode(string name) => new(
+        $"{name} is joining the cluster; it finishes its own run", FollowRemedy(Catalogue.ClusterPending.With(name)));
+
+    private static Advice AboutAbsentHolder(Token token, string name, NodeView? holder)
+    {
+        var start = new Step.Start(name) { Instead = new Step.Release($"if {name} will never come back") };
+        return holder switch
+        {
+            null => new(
+                $"{name} was in its run, but is no longer a node of this cluster",
+                new Step.Release("make sure that it is powered off; then type", Confirmed: name)),
+            { Pending: true } => AboutJoiningNode(name),
+            { Unclean: true } =>
+                new($"{name} was lost during its run and is not fenced yet", new Step.ConfirmOff(name)),
+            _ when token.State == TokenState.Parked => new(
+                $"{name} is down. It was parked: {token.Reason}",
+                start with { Words = $"if you have rebooted it, wait until it is back. Otherwise {start.Words}" }),
+            // It crashed, or you rebooted it, or you stopped the cluster there.
+            _ => new($"{name} is down during its run", start),
+        };
+    }
+
     private Advice? AboutToken()
     {
         switch (Token?.State)
@@ -14,7 +61,7 @@ public sealed partial class Adviser
             case TokenState.Unreadable:
                 return new(
                     $"this version cannot read what another node wrote about the rollout: {Token.Text}",
-                    "another node runs a newer pcmk-kpatch: upgrade this node");
+                    new Step.Look("another node runs a newer pcmk-kpatch: upgrade this node"));
             case TokenState.Halted:
                 return AboutUndo(Token) ?? AboutHalt(Token);
         }
@@ -22,7 +69,7 @@ public sealed partial class Adviser
         var holder = View.Node(Token.Node);
         if (holder is not { Online: true, Pending: false })
             return AboutReboot(Token, holder) ?? AboutAbsentHolder(Token, Token.Node, holder);
-        if (Token.Node == View.LocalNode && !seen.Here.WorkerAlive)
+        if (Token.Node == View.LocalNode && !_seen.Here.WorkerAlive)
             return AboutRequiredAction() ?? AboutMissingWorker(Token.Node);
         return Token.State == TokenState.Parked ? AboutParkedNode(Token, holder) : AboutRun(Token, holder);
     }
@@ -30,124 +77,88 @@ public sealed partial class Adviser
     // A node that is on hold does not say that it also waits for your permission.
     private Advice? AboutMissingToken() =>
         View.Nodes.Any(node => NodeState.Parse(node.State).IsWaitingForPermission)
-            ? new($"no rollout is allowed{DescribeDue()}", Steps.HowToAllow())
+            ? new($"no rollout is allowed{DescribeDue()}", ListStepsToAllow())
             : null;
 
-    private Advice AboutHalt(Token token)
+    // It leaves out the steps that you have taken already.
+    private List<Step> ListStepsToAllow()
     {
-        var whatToDo = Steps.HowToContinue();
-        var isHolderDown = View.Node(token.Node) is { Online: false };
-        var failed = View.Node(token.FailedNode!);
-        var first = failed is { Online: false } ? $"{Outages.HowToStart(failed.Name)}. Then " : "";
-        return !isHolderDown || !token.WasTakenFromNode
-            ? new($"halted by {token.Node}: {token.Reason}", first + whatToDo)
-            : new(
-                $"halted, and {token.Node} is down: {token.Reason}",
-                $"{HowToBringBack(token.Node)}. Then {whatToDo}");
+        var allow = new Step.Resume("allow the rollout");
+        var lastRuns = _seen.Histories
+            .SelectMany(history => history.Runs.Where(run => !run.IsPostponed).Take(1)).ToList();
+        if (lastRuns.Exists(run => !run.IsGood))
+            return [new Step.Look("see why an earlier run has failed: pcmk-kpatch report"), allow];
+        // A tool may have deleted the histories, too.
+        var isTried = lastRuns.Count > 0 || _seen.Here.LastRun?.Verdict.IsSuccess() == true
+            || View.Nodes.All(node => !node.IsInService || RehearsalOutcome.On(node) is { IsGood: true });
+        return isTried ? [allow] : [new Step.Rehearse(), allow];
     }
-
-    private static string HowToBringBack(string node) =>
-        $"{Outages.HowToStart(node)}. Only if it will never come back: "
-        + $"pcs cluster node remove {node.AsWord()} --skip-offline --force";
 
     private Advice AboutMissingWorker(string node) => Journal == new JournalEntry(null)
-        ? new($"{node} still counts as being in a run, but has none", "let the other nodes continue: pcmk-kpatch abort")
-        : new($"{node} has an unfinished run but no worker", StartWorker);
-
-    // The worker also notices if a service that is down needs the parked node. What it publishes only decides which of
-    // two texts is shown; see WhyOf.
-    private Advice AboutParkedNode(Token token, NodeView holder)
-    {
-        var node = token.Node;
-        var outage = seen.Outage.OrNull();
-        var state = NodeState.Parse((node == View.LocalNode ? seen.Here.ActionRequired?.Why : null) ?? holder.State);
-        if (outage is null && !state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
-        {
-            var whatToDo = ParkedAdvice.Find(token, View, seen.Update?.Kind);
-            return AboutUndo(token, state) ?? new($"{node} is parked: {token.Reason}", whatToDo);
-        }
-
-        var services = outage is null ? "" : $": {string.Join(", ", outage.Services)}";
-        return new(
-            $"{node} is parked: {NodeState.Outage}{services}. It is parked because: {token.Reason}",
-            $"only {node} can run them. To start them on its kernel as it is, run on {node}: pcmk-kpatch abort");
-    }
+        ? new($"{node} still counts as being in a run, but has none",
+            new Step.Abort("let the other nodes continue", node))
+        : new($"{node} has an unfinished run but no worker", new Step.StartWorker());
 
     // You have already answered the failure. Null if you have not.
     private Advice? AboutUndo(Token token, NodeState? parked = null)
     {
-        if (seen.Update is not { IsUndo: true } undo || !undo.Answers(token))
-            return seen.Update is { IsUndo: true } ? AboutRefusedUpdate() : null;
+        if (_seen.Update is not { IsUndo: true } undo || !undo.Answers(token))
+            return _seen.Update is { IsUndo: true } ? AboutRefusedUpdate() : null;
+        var failed = undo.Failure?.Node ?? token.Node;
+        if (ListStepsToComplete(View) is [_, ..] steps)
+            return new($"{failed} has failed, and the undo waits until the cluster is complete", steps);
         if (parked?.Text.StartsWith(NodeState.NoUndo, StringComparison.Ordinal) != true)
-            return new($"{undo.Failure?.Node ?? token.Node} has failed, and the nodes get ready for the undo", null);
+            return new($"{failed} has failed, and the nodes get ready for the undo");
         return (token.Node == View.LocalNode ? AboutRequiredAction() : null)
-            ?? new($"{token.Node} is parked: {WhyOf(parked)}", AskOn(token.Node));
+            ?? new($"{token.Node} is parked: {WhyOf(parked)}", new Step.AskOn(token.Node));
     }
 
     private Advice AboutRun(Token token, NodeView holder)
     {
-        var isHere = token.Node == View.LocalNode;
+        var (node, state) = (token.Node, NodeState.Parse(holder.State));
+        var isHere = node == View.LocalNode;
         if (isHere && AboutRequiredAction() is { } advice)
             return advice;
-        var state = NodeState.Parse(holder.State);
         if (state.IsRunBlocked)
-            return new($"{token.Node}: {WhyOf(state)}", AskOn(token.Node));
-        if (seen.Outage.Unknown is { } unknown)
-            return new($"a service is down, and it may need {token.Node}: {unknown}", "see what is down: pcs status");
-        var doing = state.IsHandover ? "hands its services over, and returns unchanged" : "is being patched";
-        doing = token.IsRehearsal ? "is in a rehearsal" : doing;
-        if (seen.TokenIsOld)
+            return new($"{node}: {WhyOf(state)}", new Step.AskOn(node));
+        if (_seen.Outage.Unknown is { } unknown)
         {
             return new(
-                $"{token.Node} {doing} (since {token.Since}), which is longer than a run takes",
-                isHere
-                    ? "see below what it waits for. To return it to service: pcmk-kpatch abort"
-                    : AskOn(token.Node));
+                $"a service is down, and it may need {node}: {unknown}", new Step.Look("see what is down: pcs status"));
+        }
+
+        var doing = state.IsHandover ? "hands its services over, and returns unchanged" : $"is being {Done}";
+        doing = token.IsRehearsal ? "is in a rehearsal" : doing;
+        if (_seen.TokenIsOld)
+        {
+            var abort = new Step.Abort("see below what it waits for. To return it to service", node);
+            return new(
+                $"{node} {doing} (since {Since(token)}), which is longer than a run takes",
+                isHere ? abort : new Step.AskOn(node));
         }
 
         var summary = state.RunPhase switch
         {
-            Phase.Pause => $"{token.Node} is patched and in its pause; its run began {token.Since}",
-            Phase.Rollback => $"{token.Node} is unhealthy, and is rebooted to undo its run",
-            Phase.Trial when state.Text.Length > 0 => $"{token.Node} is not patched yet: {WhyOf(state)}",
-            _ => $"{token.Node} {doing} (since {token.Since})",
+            Phase.Pause => $"{node} is {Done} and in its pause; its run began {Since(token)}",
+            Phase.Rollback => $"{node} is unhealthy, and is rebooted to undo its run",
+            Phase.Trial when state.Text.Length > 0 => $"{node} is not {Done} yet: {WhyOf(state)}",
+            _ => $"{node} {doing} (since {Since(token)})",
         };
-        var ifHookHangs = $"nothing. Only if the hook hangs, end it. On {token.Node}: pcmk-kpatch abort";
-        return new(summary, null) { Hint = state.RunPhase?.CallsHook() == true ? ifHookHangs : null };
+        var ifHookHangs = new Step.Abort($"nothing. Only if the hook hangs, end it. On {node}", node);
+        return new(summary, state.RunPhase?.CallsHook() == true ? [ifHookHangs] : []) { IsOptional = true };
     }
 
     private Advice? AboutReboot(Token token, NodeView? holder)
     {
         if (!token.IsReboot || holder is null or { Unclean: true })
             return null;
-        if (seen.TokenIsOld && TokenChecks.DescribeOverdue(token) is var overdue)
-            return new(overdue.Why, overdue.Remedy);
+        if (_seen.TokenIsOld && TokenChecks.DescribeOverdue(token) is var overdue)
+            return new(overdue.Why, FollowRemedy(overdue) with { Node = token.Node });
         var doing = token.Use == TokenUse.Update ? "installing updates and rebooting" : "rebooting as part of its run";
-        return new($"{token.Node} is {doing} (since {token.Since}), as far as is known", null)
+        var ask = new Step.AskOn(token.Node)
         {
-            IsUnknown = true,
-            Hint = $"unknown, because {token.Node} cannot be asked from here. On {token.Node}: pcmk-kpatch status",
+            Words = $"unknown, because {token.Node} cannot be asked from here. On {token.Node}",
         };
+        return new($"{token.Node} is {doing} (since {Since(token)}), as far as is known", ask) { IsUnknown = true };
     }
-
-    private static Advice AboutJoiningNode(string name) => new(
-        $"{name} is joining the cluster; it finishes its own run", Catalogue.ClusterPending.With(name).Remedy);
-
-    private static Advice AboutAbsentHolder(Token token, string name, NodeView? holder) => holder switch
-    {
-        null => new(
-            $"{name} was in its run, but is no longer a node of this cluster",
-            $"make sure that it is powered off; then type: pcmk-kpatch release --confirm {name.AsWord()}"),
-        { Pending: true } => AboutJoiningNode(name),
-        { Unclean: true } => new($"{name} was lost during patching and is not fenced yet", Outages.HowToFence(name)),
-        _ when token.State == TokenState.Parked => new(
-            $"{name} is down. It was parked: {token.Reason}",
-            $"if you have rebooted it, wait until it is back. Otherwise {Outages.HowToStart(name)}. "
-                + $"If {name} will never come back: pcmk-kpatch release"),
-        // It crashed, or you rebooted it, or you stopped the cluster there.
-        _ => new(
-            $"{name} is down during its run",
-            $"{Outages.HowToStart(name)}. It then finishes its own run. "
-                + $"If {name} will never come back: pcmk-kpatch release"),
-    };
 }

@@ -1,42 +1,31 @@
 namespace PcmkKpatch.Core.Checks;
 
-/// <summary>What is going on, in one sentence, and what you must do; null if you need not do anything.</summary>
-public sealed record Advice(string Summary, string? WhatToDo)
-{
-    /// <summary>What you can do next, if you need not do anything.</summary>
-    public string? Hint { get; init; }
-
-    /// <summary>The node that is in its run cannot be asked, so it is unknown whether you must act.</summary>
-    public bool IsUnknown { get; init; }
-
-    /// <summary>A service is down, but the rollout itself does not need you.</summary>
-    public bool IsOnlyOfServices { get; init; }
-}
-
 /// <summary>
-/// Finds what to tell the user first. If several things are wrong, the first one in this order counts.
+/// Says what is going on, and what to do (law 18). All commands, the metrics and the notices ask this. If several
+/// things are wrong, the first one in this order counts.
 /// </summary>
-public sealed partial class Adviser(Situation seen)
+public sealed partial class Adviser
 {
-    private const string StartWorker = "start the worker: systemctl start pcmk-kpatch-run";
+    private readonly Situation _seen;
 
-    private ClusterView View => seen.View;
+    private Adviser(Situation seen) => (_seen, Token) = (seen, seen.FindLostHalt() ?? seen.Token);
 
-    private Token? Token => seen.Token;
+    private ClusterView View => _seen.View;
 
-    private JournalEntry Journal => seen.Here.Journal;
+    private Token? Token { get; }
+
+    private JournalEntry Journal => _seen.Here.Journal;
 
     private bool HasUnfinishedRun => Journal is { Damaged: not null } or { Run.Phase: not Phase.Acquire };
 
-    private RequiredAction? RequiredAction => seen.RequiredAction;
+    private Issue? Agent => _seen.AgentIssue;
 
-    private Issue? Agent => seen.AgentIssue;
-
-    private RolloutAdvice Steps => new(View, Token, seen.Histories)
+    // What a run does to its node.
+    private string Done => _seen.Update switch
     {
-        Quarantines = seen.Quarantines,
-        Installed = seen.InstalledPatch,
-        Update = seen.Update,
+        null or { IsRefused: true } => Token?.Use == TokenUse.Update ? "updated" : "patched",
+        { IsUndo: true } => "restored",
+        _ => "updated",
     };
 
     public static Advice Advise(Situation seen) => new Adviser(seen).Explain();
@@ -44,74 +33,109 @@ public sealed partial class Adviser(Situation seen)
     /// <summary>No run starts, because a record cannot be read, or because the upgrade is not complete.</summary>
     public static IEnumerable<Advice> FindStoredProblems(Situation seen)
     {
-        const string HowToFixPatchRecord = "if a newer pcmk-kpatch wrote the file, upgrade this node. Otherwise "
+        const string HowToFix = "if a newer pcmk-kpatch wrote the file, upgrade this node. Otherwise "
             + "find out which patch has crashed this node, remove that patch, and delete the file";
         if (seen.Here.UnreadablePatch is { } why)
-            yield return new($"no run starts on {seen.View.LocalNode}: {why}", HowToFixPatchRecord);
+            yield return new($"no run starts on {seen.View.LocalNode}: {why}", new Step.Look(HowToFix));
         foreach (var issue in ScheduleChecks.CheckRecords(seen.Here.UnreadableRun).Concat(seen.StoredIssues))
-            yield return new(issue.ToString(), issue.Remedy);
+            yield return new(issue.ToString(), FollowRemedy(issue));
     }
 
-    private Advice Explain() => seen.IsOutside
+    private static Step.Fix FollowRemedy(Issue issue) => new(issue.Remedy, issue.Id, Node: null);
+
+    // Any member of the group haclient can write what a node publishes, and root types what is shown. So what to do is
+    // never read from it.
+    private static string WhyOf(NodeState published) => NodeReports.Trim(NodeState.WithoutRemedy(published.Text));
+
+    private static bool IsOfQuarantine(NodeState state) => Catalogue.IsOfQuarantine(FindCause(state));
+
+    // If the node waits because its last run was refused, that is the id of the refusal.
+    private static string FindCause(NodeState state) => state.Cause.Split(' ')[^1];
+
+    private Advice Explain() => _seen.IsOutside
         ? AboutStoppedCluster()
         : AboutStaleReplica() ?? AboutNeededNode() ?? WithOutage(AboutRollout());
 
-    private Advice AboutStoppedCluster()
-    {
-        if (seen.Here.ActionRequired is (var why, var whatToDo, _))
-            return new(why, whatToDo ?? "do what the line above says");
-        const string Summary = "the cluster is stopped on this node for its update";
-        return seen.Here.WorkerAlive
-            ? new(Summary, null) { Hint = "wait, and do not reset the node" }
-            : new($"{Summary}, but its run has no worker", "start it: systemctl start pcmk-kpatch-run");
-    }
-
     private Advice AboutRollout() =>
         AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
-            ?? FindStoredProblems(seen).FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
-            ?? AboutOtherNodes() ?? AboutQuarantine() ?? AboutFailedService() ?? AboutBlockedNode()
-            ?? AboutLackingPatch() ?? AboutPostponedRun() ?? AboutUnlistedPackages() ?? Idle();
+            ?? FindStoredProblems(_seen).FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
+            ?? AboutOtherNodes() ?? AboutNewQuarantine() ?? AboutFailedService() ?? AboutBlockedNode()
+            ?? AboutLackingPatch() ?? AboutUnlistedPackages() ?? AboutQuarantine() ?? AboutPostponedRun() ?? Idle();
 
-    private Advice? AboutRefusedUpdate() => seen.Update is { IsRefused: true } update
-        && Catalogue.UpdateRefused.With(update.RefusedBy, update.Reason) is var issue
-        ? new(issue.Why, issue.Remedy)
-        : null;
+    private Advice AboutStoppedCluster()
+    {
+        if (_seen.Here.ActionRequired is { } action)
+            return new(action.Why, FollowWorker(action));
+        const string Summary = "the cluster is stopped on this node for its update";
+        return _seen.Here.WorkerAlive
+            ? new(Summary, new Step.Look("wait, and do not reset the node")) { IsOptional = true }
+            : new($"{Summary}, but its run has no worker", new Step.StartWorker("start it"));
+    }
+
+    private Advice? AboutRefusedUpdate()
+    {
+        if (_seen.Update is not { IsRefused: true } update)
+            return null;
+        Step step = update.Kind == UpdateKind.Approved
+            ? new Step.Cancel("fix that, and withdraw it. The nodes then request it again")
+            : new Step.Update("fix that, and request it again", update.Kind)
+            {
+                Instead = new Step.Cancel("or withdraw it"),
+            };
+        return new(Catalogue.UpdateRefused.With(update.RefusedBy, update.Reason).Why, step);
+    }
 
     // No approved file ever brings their fixes.
     private Advice? AboutUnlistedPackages() => View.Nodes
         .Select(node => (node.Name, Packages: SecurityUpdates.Of(node)?.Unlisted))
-        .Where(node => node.Packages?.Count > 0 && seen.Update is null && seen.Policy.Approved is not null)
+        .Where(node => node.Packages?.Count > 0 && _seen.Update is null && _seen.Policy.Approved is not null)
         .Select(node => Catalogue.ApprovedUnlisted.With(node.Name, node.Packages!))
-        .Select(issue => new Advice(issue.Why, issue.Remedy)).FirstOrDefault();
+        .Select(issue => new Advice(issue.Why, FollowRemedy(issue))).FirstOrDefault();
 
     private Advice Idle()
     {
         if (Agent is not null)
-            return new(Agent.Why, null);
+            return new(Agent.Why);
         if (Token is null)
         {
-            var hint = $"when you are ready, {Steps.HowToAllow()}";
-            return new($"no rollout is allowed{DescribeDue()}", null) { Hint = hint };
+            var steps = ListStepsToAllow();
+            steps[0] = steps[0] with { Words = $"when you are ready, {steps[0].Words}" };
+            return new($"no rollout is allowed{DescribeDue()}", steps) { IsOptional = true };
         }
 
-        var idle = $"no node is being patched{DescribeDue()}";
+        var idle = $"no node is being {Done}{DescribeDue()}";
         // Nothing is urgent, but the next rollout would wait for this.
         if (ClusterChecks.Check(View).FirstOrDefault() is { } issue)
-            return new($"{idle}; {issue.Why}", null) { Hint = issue.Remedy };
+            return new($"{idle}; {issue.Why}", FollowRemedy(issue)) { IsOptional = true };
         var states = View.Nodes.Select(node => NodeState.Parse(node.State)).ToList();
         if (states.Find(state => state.IsWaitingForTrial) is { } trial)
-            return new($"the rollout is in a trial: {WhyOf(trial)}", null);
+            return new($"the rollout is in a trial: {WhyOf(trial)}");
         var waiting = states.Find(state => state.IsKeptWaiting);
-        return new(waiting is null ? idle : $"{idle}; {WhyOf(waiting)}", null);
+        var summary = waiting is null ? idle : $"{idle}; {WhyOf(waiting)}";
+        // An update has a line of its own, with its time.
+        var hasWindowLeft = _seen.Update is null && states.Exists(state => state.IsDue == true)
+            && (waiting is null || ScheduleChecks.IsOfTimetable(waiting.Cause));
+        return new(hasWindowLeft && DescribeStart(_seen.Policy, _seen.Here.LastRun, _seen.Now) is { } start
+            ? $"{summary}. The next run begins {start}"
+            : summary);
     }
+
+    /// <summary>When the windows let the next run of a patch begin. Null if they do now, or never.</summary>
+    public static string? DescribeStart(Policy policy, Run? last, DateTimeOffset now) =>
+        policy.Timetable().NextOpening(now, Run.Estimate(policy, last, Work.None)) is { } start && start > now
+            ? $"at {policy.Timetable().Describe(start)}"
+            : null;
 
     private string DescribeDue()
     {
         var due = View.Nodes.Where(node => NodeState.Parse(node.State).IsDue == true).Select(node => node.Name);
-        // The state of a node does not say which of them.
-        var what = seen.Policy.Reboot == KernelReboot.No ? "a patch" : "a patch or a reboot";
-        what = seen.Policy.Approved is null ? what : "the approved file";
-        what = seen.Update is { IsRefused: false } ? "an update" : what;
+        var what = _seen switch
+        {
+            { Update: { IsRefused: false } update } => update.IsUndo ? "an undo" : "an update",
+            { Policy.Approved: not null } => "the approved file",
+            // The state of a node does not say which of them.
+            _ => _seen.Policy.Reboot == KernelReboot.No ? "a patch" : "a patch or a reboot",
+        };
         return string.Join(", ", due) is { Length: > 0 } names ? $", and {what} is due on {names}" : "";
     }
 
@@ -119,9 +143,8 @@ public sealed partial class Adviser(Situation seen)
     {
         if (Agent is null or { Severity: Severity.Note })
             return null;
-        string?[] steps = [Agent.Remedy, Agent.Command];
         var cause = Agent.Id == Catalogue.AgentParameter.Id ? "no node is patched, because a parameter is wrong: " : "";
-        return new(cause + Agent.Why, string.Join(": ", steps.Where(step => !string.IsNullOrEmpty(step))));
+        return new(cause + Agent.Why, Step.Of(Agent));
     }
 
     // A check refuses the run there again and again.
@@ -130,12 +153,12 @@ public sealed partial class Adviser(Situation seen)
         foreach (var node in View.Nodes.Where(node => node is { IsMember: true, Online: true }))
         {
             var state = NodeState.Parse(node.State);
-            if (!state.IsBlocked)
+            if (!state.IsBlocked || IsOfQuarantine(state))
                 continue;
             if (ClusterChecks.Check(View).FirstOrDefault(issue => issue.Id == state.Cause) is { } shared)
-                return new($"no node is patched, because {shared.Why}", shared.Remedy);
-            var whatToDo = $"to see what to do, run on {node.Name}: pcmk-kpatch plan";
-            return new($"{node.Name} is not patched: {WhyOf(state)}", whatToDo);
+                return new($"no node is {Done}, because {shared.Why}", FollowRemedy(shared));
+            var words = $"to see what to do, run on {node.Name}: pcmk-kpatch plan";
+            return new($"{node.Name} is not {Done}: {WhyOf(state)}", new Step.Fix(words, FindCause(state), node.Name));
         }
 
         return null;
@@ -143,40 +166,41 @@ public sealed partial class Adviser(Situation seen)
 
     private Advice? AboutLackingPatch()
     {
-        foreach (var (node, issue) in seen.Lacks.Select(found => (View.Node(found.Node!)!, found.Issue)))
+        foreach (var (node, issue) in _seen.Lacks.Select(found => (View.Node(found.Node!)!, found.Issue)))
         {
-            if (issue.Id == Catalogue.PatchOverdue.Id)
-                return new($"{node.Name}: {issue.Why}", HowToEndWait(node) ?? $"{issue.Remedy}: {issue.Command}");
-            if (seen.Policy.Patch == Parameters.Defaults.Patch)
-                return new($"{node.Name}: {issue.Why}", $"{issue.Remedy}: {issue.Command}");
+            var summary = $"{node.Name}: {issue.Why}";
+            if (issue.Id != Catalogue.PatchOverdue.Id && _seen.Policy.Patch == Parameters.Defaults.Patch)
+                return new(summary, Step.Of(issue));
+            if (issue.Id == Catalogue.PatchOverdue.Id && !IsOfQuarantine(NodeState.Parse(node.State)))
+                return new(summary, ListStepsToEndWait(node) ?? [Step.Of(issue)]);
         }
 
         return null;
     }
 
     // The reasons that are normal for a while. Null if it is none of them.
-    private string? HowToEndWait(NodeView node)
+    private List<Step>? ListStepsToEndWait(NodeView node)
     {
-        if (Agent?.Command is { } command)
-            return $"{Agent.Why}: {command}";
+        if (Agent is { Command: not null })
+            return [Step.Of(Agent with { Remedy = Agent.Why })];
         if (ClusterChecks.Check(View).FirstOrDefault() is { } issue)
-            return issue.Remedy;
-        if (seen.Holds.FirstOrDefault(stored => stored.Hold.AppliesTo(node.Name)) is { } hold)
-            return $"remove the hold: {Hold.HowToClear(hold.Node)}";
+            return [FollowRemedy(issue)];
+        if (_seen.Holds.FirstOrDefault(stored => stored.Hold.AppliesTo(node.Name)) is { } hold)
+            return [new Step.ClearHold(hold.Node)];
         if (node.Standby)
-            return $"end its standby: pcs node unstandby {node.Name.AsWord()}";
-        return Token is null ? Steps.HowToAllow() : null;
+            return [new Step.Unstandby(node.Name, "end its standby")];
+        return Token is null ? ListStepsToAllow() : null;
     }
 
     // You may only look after the window has closed. This requires no action, because the cause may be gone by now. The
     // next run checks it again.
     private Advice? AboutPostponedRun()
     {
-        foreach (var history in seen.Histories)
+        foreach (var history in _seen.Histories)
         {
             var isWaiting = NodeState.Parse(View.Node(history.Node)?.State ?? "").IsKeptWaiting;
             if (isWaiting && history.Runs is [{ IsPostponed: true, IsDeferred: false } last, ..])
-                return new($"{history.Node} was not patched at {TimeText.Utc(last.Ended)}: {last.Reason}", null);
+                return new($"{history.Node} was not {Done} at {TimeText.Utc(last.Ended)}: {last.Reason}");
         }
 
         return null;
@@ -184,25 +208,24 @@ public sealed partial class Adviser(Situation seen)
 
     private Advice? AboutWorker()
     {
-        if (seen.Here.Stuck is not { } stuck)
+        if (_seen.Here.Stuck is not { } stuck)
             return null;
         const string SeeWhy = "see what it waits for: systemctl status pcmk-kpatch-run";
-        // Without the delay: this is also the label of a metric, and must not change each time.
-        var summary = $"{View.LocalNode}: {stuck.What}";
-        return stuck switch
+        var words = stuck switch
         {
-            { Process: null } => new(summary, SeeWhy),
-            { State: 'T' or 't' } => new(summary, $"let it continue: kill -CONT {stuck.Process:D}"),
-            { State: 'D' } => new(
-                $"{summary}; it waits in the kernel",
-                $"see where: cat /proc/{stuck.Process:D}/stack; if that does not end, bring all other nodes online, "
-                    + $"then {HowToReboot()}"),
-            _ => new(summary, $"{SeeWhy}; then restart it, so that it repeats this step: kill -KILL {stuck.Process:D}"),
+            { Process: null } => SeeWhy,
+            { State: 'T' or 't' } => $"let it continue: kill -CONT {stuck.Process:D}",
+            { State: 'D' } => $"see where: cat /proc/{stuck.Process:D}/stack; if that does not end, bring all other "
+                + $"nodes online, then {HowToForceReboot()}",
+            _ => $"{SeeWhy}; then restart it, so that it repeats this step: kill -KILL {stuck.Process:D}",
         };
+        var place = stuck is { Process: not null, State: 'D' } ? "; it waits in the kernel" : "";
+        // Without the delay: this is also the label of a metric, and must not change each time.
+        return new($"{View.LocalNode}: {stuck.What}{place}", new Step.Look(words));
     }
 
     // This reboot does not stop services first.
-    private string HowToReboot()
+    private string HowToForceReboot()
     {
         const string Reboot = "reboot the node: systemctl reboot --force";
         return View.Local is { Standby: true }
@@ -215,25 +238,25 @@ public sealed partial class Adviser(Situation seen)
     // The other nodes may be fine. This one only sees that it has lost them.
     private Advice? AboutIsolation()
     {
-        var issue = ClusterChecks.CheckIsolation(View, () => seen.Votes);
-        var hasRebooted = Journal.Run is { Phase: Phase.Rejoin } && seen.Here.WorkerAlive;
+        var issue = ClusterChecks.CheckIsolation(View, () => _seen.Votes);
+        var hasRebooted = Journal.Run is { Phase: Phase.Rejoin } && _seen.Here.WorkerAlive;
         // Its worker tells you if that takes too long.
-        if (hasRebooted && RequiredAction is null && (issue is not null || View.Local is not { HasJoined: true }))
+        if (hasRebooted && _seen.RequiredAction is null && (issue is not null || View.Local is not { HasJoined: true }))
         {
-            return new($"{View.LocalNode} is back from its reboot, and is joining the cluster", null)
+            var wait = new Step.Look("unknown until it has joined. Ask again in a minute");
+            return new($"{View.LocalNode} is back from its reboot, and is joining the cluster", wait)
             {
                 IsUnknown = true,
-                Hint = "unknown until it has joined. Ask again in a minute",
             };
         }
 
-        return issue is null ? null : new(issue.Why, issue.Remedy);
+        return issue is null ? null : new(issue.Why, FollowRemedy(issue));
     }
 
     private Advice? AboutForgottenStandby()
     {
-        var hasRunHere = seen.Here.WorkerAlive || HasUnfinishedRun;
-        var left = seen.LeftInStandby.Where(name => name != View.LocalNode || !hasRunHere);
+        var hasRunHere = _seen.Here.WorkerAlive || HasUnfinishedRun;
+        var left = _seen.LeftInStandby.Where(name => name != View.LocalNode || !hasRunHere);
         return left.Select(View.Node).OfType<NodeView>().Select(AboutStandbyWithoutToken).FirstOrDefault();
     }
 
@@ -244,12 +267,14 @@ public sealed partial class Adviser(Situation seen)
         if (node.Pending)
             return AboutJoiningNode(name);
         if (node.IsLost)
-            return new($"{name} is down, and still in the standby of its run", HowToBringBack(name));
+            return new($"{name} is down, and still in the standby of its run", BringBack(name));
 
-        var isInRun = name != View.LocalNode && NodeState.Parse(node.State).RunPhase is not null;
-        return isInRun
-            ? new($"{name} is still in its run, although the other nodes no longer wait for it", null)
-            : new($"{name} was left in standby without a run", $"end the standby: pcs node unstandby {name.AsWord()}");
+        var state = NodeState.Parse(node.State);
+        if (name == View.LocalNode || state.RunPhase is null)
+            return new($"{name} was left in standby without a run", new Step.Unstandby(name));
+        return state.RunPhase == Phase.Parked || state.IsRunBlocked
+            ? new($"{name} waits for you: {WhyOf(state)}", new Step.AskOn(name))
+            : new($"{name} is still in its run, although the other nodes no longer wait for it");
     }
 
     private Advice? AboutThisNode()
@@ -257,23 +282,24 @@ public sealed partial class Adviser(Situation seen)
         // If the worker keeps crashing, it does not help to start it.
         if (AboutRequiredAction() is { } advice)
             return advice;
-        if (!HasUnfinishedRun || seen.Here.WorkerAlive)
+        if (!HasUnfinishedRun || _seen.Here.WorkerAlive)
             return null;
         var node = View.LocalNode;
         return Journal.Damaged is { } damaged
-            ? new($"{node}: {damaged}", $"{StartWorker}; it cleans up after that run")
-            : new($"{node} has an unfinished run but no worker", StartWorker);
+            ? new($"{node}: {damaged}", new Step.StartWorker("start the worker, which cleans up after that run"))
+            : new($"{node} has an unfinished run but no worker", new Step.StartWorker());
     }
 
     // What the worker of this node needs from you.
-    private Advice? AboutRequiredAction()
-    {
-        if (RequiredAction is not (var why, var whatToDo, _))
-            return null;
-        return new(
-            $"{View.LocalNode}: action required: {why}",
-            whatToDo ?? "fix what the line above names. This node then continues by itself");
-    }
+    private Advice? AboutRequiredAction() => _seen.RequiredAction is { } action
+        ? new($"{View.LocalNode}: action required: {action.Why}", FollowWorker(action))
+        : null;
+
+    // Only root can write the file with those words.
+    private Step.Fix FollowWorker(RequiredAction action) => new(
+        action.WhatToDo ?? "fix what the line above names. This node then continues by itself",
+        action.IssueId ?? "",
+        View.LocalNode);
 
     private Advice? AboutOtherNodes()
     {
@@ -284,23 +310,13 @@ public sealed partial class Adviser(Situation seen)
     private Advice? AboutOtherNode(NodeView node)
     {
         var (name, state) = (node.Name, NodeState.Parse(node.State));
-        var isInCib = state.Cause == Catalogue.PatchQuarantined.Id && seen.Quarantines.Count > 0;
+        var isInCib = IsOfQuarantine(state) && _seen.Quarantines.Count > 0;
         if (!state.ActionRequired || Blame.IsOnlyWaiting(state) || isInCib)
             return null;
         var why = WhyOf(state);
+        var byHand = $"hold the rollout, and patch {name} by hand: {Catalogue.HowToPatchByHand}";
         return node.IsMember
-            ? new($"{name}: action required: {why}", AskOn(name))
-            : new($"{name}: {why}", $"hold the rollout, and patch {name} by hand: {Catalogue.HowToPatchByHand}");
+            ? new($"{name}: action required: {why}", new Step.AskOn(name))
+            : new($"{name}: {why}", new Step.Look(byHand));
     }
-
-    // Any member of the group haclient can write what a node publishes, and root types what is shown. So what to do is
-    // never read from it.
-    private static string WhyOf(NodeState published) => NodeReports.Trim(NodeState.WithoutRemedy(published.Text));
-
-    private static string AskOn(string node) => $"to see the details, run on {node}: pcmk-kpatch status";
-
-    private Advice? AboutQuarantine() => seen.Quarantines
-        .Select(one => one.ToIssue())
-        .Select(issue => new Advice($"{issue.Why}, so that patch is quarantined", Steps.HowToEndQuarantine()))
-        .FirstOrDefault();
 }

@@ -44,6 +44,12 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
     /// <summary>The patches that no node loads.</summary>
     public IReadOnlyList<Quarantine> Quarantines { get; init; } = [];
 
+    /// <summary>The halts that the nodes know. They outlast the token.</summary>
+    public IReadOnlyList<Halt> Halts { get; init; } = [];
+
+    /// <summary>The ids of the halts and quarantines that you have answered with "resume".</summary>
+    public IReadOnlyList<string> Resumed { get; init; } = [];
+
     /// <summary>The patch that a run on this node would choose. Only read if there is a quarantine.</summary>
     public PatchModule? InstalledPatch { get; init; }
 
@@ -94,6 +100,57 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
         && !Blame.IsOfOtherNode(id) && !(Quarantines.Count > 0 && id == Catalogue.PatchQuarantined.Id)
         ? action
         : null;
+
+    internal bool AreQuarantinesAcknowledged => Quarantine.AreAcknowledged(Quarantines, Resumed);
+
+    /// <summary>All that a node knows whose cluster is stopped for its update.</summary>
+    public static Situation Outside(string node, Token? token, DateTimeOffset now)
+    {
+        var self = new NodeView
+        {
+            Name = node,
+            IsMember = true,
+            Online = false,
+            Standby = true,
+            Maintenance = false,
+            Pending = false,
+            Unclean = false,
+        };
+        var view = new ClusterView
+        {
+            LocalNode = node,
+            Dc = null,
+            QuorumByCib = false,
+            QuorumByMembership = false,
+            Maintenance = false,
+            StopAllResources = false,
+            IsDcIdle = false,
+            Nodes = [self],
+            Resources = [],
+        };
+        return new(view, token, now) { IsOutside = true };
+    }
+
+    /// <summary>Null if its node has not published it, and is not this one.</summary>
+    internal RunSummary? FindRun(string node, string id) =>
+        Histories.Where(history => history.Node == node).SelectMany(history => history.Runs)
+            .FirstOrDefault(run => run.Id == id)
+        ?? (Here.LastRun?.Id == id ? RunSummary.Of(Here.LastRun) : null);
+
+    /// <summary>Law 11: a halt also lasts if a tool has deleted or freed the token. Null if there is none.</summary>
+    internal Token? FindLostHalt()
+    {
+        if (Token is { State: not TokenState.Free }
+            || Halts.FirstOrDefault(halt => !Resumed.Contains(halt.Run)) is not { } lost)
+            return null;
+        var (run, own) = (FindRun(lost.Node, lost.Run), Here.LastRun?.Id == lost.Run ? Here.LastRun : null);
+        var why = run?.Reason ?? "its run has failed, and the reason was deleted from the configuration";
+        var use = own?.Rehearsal is null ? TokenUse.Run : TokenUse.Rehearsal;
+        return Token.Halted(lost.Node, lost.Run, boot: "", run?.Ended ?? Now, why, use) with
+        {
+            Failure = own is null ? new(Verdict.Undecided, lost.Node, Suspect.None) : own.FirstFailure(),
+        };
+    }
 }
 
 /// <summary>What this node's own files say. They can be read if the cluster is down, too.</summary>
@@ -104,6 +161,9 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
 public sealed record LocalState(
     JournalEntry Journal, bool WorkerAlive, StuckWorker? Stuck, RequiredAction? ActionRequired)
 {
+    /// <summary>The last run that has ended here. Null if there is none, or if it cannot be read.</summary>
+    public Run? LastRun { get; init; }
+
     /// <summary>Why a probation or a quarantine on this node cannot be read, or null.</summary>
     public string? UnreadablePatch { get; init; }
 

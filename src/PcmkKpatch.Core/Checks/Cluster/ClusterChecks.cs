@@ -80,12 +80,10 @@ public static class TokenChecks
                 yield return Catalogue.TokenHeld.With(token.Node, token.Since);
                 break;
             case TokenState.Parked:
-                var parked = Catalogue.TokenParked.With(token.Node, token.Since, token.Reason);
-                yield return parked with { Remedy = ParkedAdvice.Find(token) };
+                yield return Catalogue.TokenParked.With(token.Node, token.Since, token.Reason);
                 break;
             case TokenState.Halted:
-                var halted = Catalogue.TokenHalted.With(token.Node, token.Since, token.Reason);
-                yield return token.IsFailedRehearsal ? halted with { Remedy = HowToRehearseAgain } : halted;
+                yield return Catalogue.TokenHalted.With(token.Node, token.Since, token.Reason);
                 break;
             default:
                 yield return Catalogue.TokenUnreadable.With(token.Text);

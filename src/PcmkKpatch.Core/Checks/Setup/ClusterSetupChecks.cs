@@ -144,6 +144,15 @@ public static class StorageSetupChecks
         [LockDaemon] = (90, 90),
     };
 
+    /// <summary>GFS2 needs no-quorum-policy=freeze. So do not advise another value first.</summary>
+    public static IEnumerable<Issue> WithOneQuorumPolicy(IReadOnlyList<Issue> issues)
+    {
+        var ofStorage = issues.FirstOrDefault(issue => issue.Id == Catalogue.StorageNoQuorumPolicy.Id);
+        return issues.Select(issue => issue.Id == Catalogue.QuorumIgnored.Id && ofStorage is not null
+            ? issue with { Command = ofStorage.Command }
+            : issue);
+    }
+
     /// <summary>Nothing if no lock manager is configured.</summary>
     public static IEnumerable<Issue> Check(ClusterConfig config)
     {
@@ -239,9 +248,13 @@ public static class FleetSetupChecks
             var isKeptAway = config is not null && AgentChecks.FindKeptAway(config, node.Name) is not null;
             if (withAgent.Contains(node.Name) || isInRun || isKeptAway)
                 continue;
+            // The agent publishes its version as soon as it has been started once.
+            var first = node.Published(AttributeNames.Product) is null
+                ? $"install the package pcmk-kpatch on {node.Name}. If it is installed, see why: crm_mon -1rf"
+                : "see why: crm_mon -1rf";
             var remedy = node.Standby
                 ? $"pcs node unstandby {node.Name.AsWord()}"
-                : $"see why: crm_mon -1rf; then run: pcs resource cleanup {id.AsWord()}";
+                : $"{first}; then run: pcs resource cleanup {id.AsWord()}";
             yield return Catalogue.NodeWithoutAgent.With(node.Name, remedy) with { Node = node.Name };
         }
     }

@@ -157,7 +157,9 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         // that you started by hand before the first rollout had a token of its own.
         var isFirstRollout = issue.Id == Catalogue.TokenMissing.Id
             && Ports.Journal.ReadLast() is null or { HasPrivateToken: true };
-        if (issue.Kind.ActionRequired && !isFirstRollout)
+        var isAcknowledged = Catalogue.IsOfQuarantine(issue.Id)
+            && Quarantine.AreAcknowledged(Ports.Holds.ReadAll().OfPatches, Ports.Halts.ReadResumed());
+        if (issue.Kind.ActionRequired && !isFirstRollout && !isAcknowledged)
         {
             return StepResult.WaitForYou(run, poll, RequiredAction.Of(issue)) with
             {

@@ -7,10 +7,13 @@ public sealed class Halts(IHalts halts)
     private const int MostResumed = 32;
 
     /// <summary>Comes before the token is freed, because a node may take it at once.</summary>
-    public void Resume(Token? token)
+    /// <param name="token">The token.</param>
+    /// <param name="seen">The quarantines that you acknowledge.</param>
+    public void Resume(Token? token, params IEnumerable<Quarantine> seen)
     {
         var runs = halts.ReadPublished().Values.Select(halt => halt.Run)
-            .Concat(token is { State: TokenState.Halted } ? [token.Run] : []).ToList();
+            .Concat(token is { State: TokenState.Halted } ? [token.Run] : [])
+            .Concat(seen.Select(quarantine => quarantine.Id)).ToList();
         var before = halts.ReadResumed();
         if (runs.Except(before).Any())
             halts.WriteResumed([.. runs.Union(before).Take(MostResumed)]);

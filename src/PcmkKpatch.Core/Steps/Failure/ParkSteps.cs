@@ -41,7 +41,8 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
                 run, IdlePoll, new RequiredAction($"parked: {NodeState.Outage}", whatHelps));
         }
 
-        var whatToDo = ParkedAdvice.Find(parked, requested: run.Work.IsPredictable ? UpdateKind.All : UpdateKind.Hook);
+        var requested = run.Work.IsPredictable ? UpdateKind.All : UpdateKind.Hook;
+        var whatToDo = Step.Join(Adviser.ListStepsForParked(parked, requested));
         reason += ReplicaChecks.DescribeAbsence(run.Node, view, run.ResourceBaseline);
         return new UndoSteps(Context).TakeOver(run, parked)
             ?? WaitForYou(run, IdlePoll, new RequiredAction($"parked: {reason}", whatToDo));

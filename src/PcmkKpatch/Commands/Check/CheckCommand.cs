@@ -76,8 +76,9 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
     public static IReadOnlyList<Issue> FindWarnings(NodePorts ports, PacemakerForecast snapshot, PlanReport plan)
     {
         var view = plan.View!;
-        var ofCluster = CheckCluster(ports, Fact.Try(snapshot.Config), view);
-        var published = Flatten(NodePlanner.ReadFindings(view, withThisNode: true));
+        var config = Fact.Try(snapshot.Config);
+        var ofCluster = CheckCluster(ports, config, view);
+        var published = Flatten(NodePlanner.ReadFindings(view, withThisNode: true), PolicyOf(ports, config));
         var all = Join([.. ofCluster, .. plan.FindAll(GateLevel.Warn), .. published], view, isShown: _ => true);
         return [.. all.Where(issue => issue.Severity != Severity.Note)];
     }
@@ -87,7 +88,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
     {
         var view = Fact.Try(() => ports.Cluster.Read()).OrNull();
         var config = Fact.Try(snapshot.Config);
-        var policy = PolicyOf(config);
+        var policy = PolicyOf(ports, config);
         var others = view is null ? [] : NodePlanner.ReadFindings(view);
         var ofPlan = CheckPlan();
         var ofCluster = CheckCluster(ports, config, view);
@@ -96,7 +97,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
         var host = SelfCheck.ReadHost(ports, policy);
         var own = SelfCheck.Find(ports, policy, host, SelfCheck.ReadNextView(ports, policy))
             .Select(issue => new Finding(issue, view?.LocalNode, IsFixedThere: true));
-        List<Finding> found = [.. ofCluster, .. ofPlan, .. own, .. Flatten(others)];
+        List<Finding> found = [.. ofCluster, .. ofPlan, .. own, .. Flatten(others, policy)];
         return Report(view, others, Join(found, view, isShown: finding => !isEarly || finding.Node is null));
     }
 
@@ -119,7 +120,7 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
             .. view is null ? [] : CheckFleet(view, known),
             .. view is null ? [] : EndOfLife.Check(SupportFile.ReadEndOfLife(), view, today),
         ];
-        return [.. Remedies.WithOneQuorumPolicy(issues).Select(issue => new Finding(issue))];
+        return [.. StorageSetupChecks.WithOneQuorumPolicy(issues).Select(issue => new Finding(issue))];
     }
 
     // They refuse no run, so they are warnings. But the cluster is not just "ready" (law 8).
@@ -133,8 +134,9 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
         return issue is null ? [] : [issue];
     }
 
-    private static IEnumerable<Finding> Flatten(Dictionary<string, NodeFindings> published) => published.SelectMany(
-        node => node.Value.Issues.Select(issue => new Finding(issue, node.Key, IsFixedThere: true)));
+    private static IEnumerable<Finding> Flatten(Dictionary<string, NodeFindings> published, Policy policy) =>
+        published.SelectMany(node => node.Value.Weigh(policy.Levels(policy.Drain))
+            .Select(issue => new Finding(issue, node.Key, IsFixedThere: true)));
 
     private static IReadOnlyList<Issue> Join(List<Finding> found, ClusterView? view, Func<Finding, bool> isShown)
     {
@@ -188,6 +190,6 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
 
     // From the CIB, otherwise as the agent was started here, otherwise the defaults. The findings say which of them is
     // unknown.
-    private Policy PolicyOf(Fact<ClusterConfig> config) =>
+    private static Policy PolicyOf(NodePorts ports, Fact<ClusterConfig> config) =>
         config.OrNull()?.Policy.OrNull() ?? Fact.Try(ports.Host.ReadPolicy).OrNull() ?? Parameters.Defaults;
 }

@@ -8,7 +8,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
         _ => new ResumeCommand(services.Tokens, services.Host).Execute())
     {
         Description = "Allows the first rollout, or lets a halted one continue on all nodes. Run it on any node after "
-            + "you have fixed the cause.",
+            + "you have fixed the cause. A quarantine stays, but needs no action afterwards.",
         Example = "pcmk-kpatch resume",
     };
 
@@ -20,7 +20,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
         var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest);
         if (plan.Refusal is { } refusal)
             return Terminal.Refuse(refusal);
-        new Halts(new CibHalts()).Resume(token);
+        new Halts(new CibHalts()).Resume(token, CibAdmin.QueryOurs().Quarantines);
         if (plan.Next is null)
             return Report("The rollout is not halted", isHalted: false);
         if (plan.Cancels is { } request)
@@ -65,6 +65,10 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
 
         if (!Fact.Try(ClusterQuery.ReadConfig).IsKnown(out var config, out _))
             return Exit.NothingToDo;
+        var last = Fact.Try(JournalFile.OfThisNode.ReadLast).OrNull();
+        var policy = config.Policy.OrNull() ?? Parameters.Defaults;
+        if (Adviser.DescribeStart(policy, last, DateTimeOffset.UtcNow) is { } at)
+            Terminal.Print($"No maintenance window lets a run begin now. The next one can begin {at}");
         if (AgentChecks.FindWhyStopped(config) is { } stopped)
             Terminal.Print($"But {stopped.Why}. Type: {stopped.Command}");
         else if (FindWrongParameter(config) is { } wrong)

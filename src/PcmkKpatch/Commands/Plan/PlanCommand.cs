@@ -89,20 +89,37 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         if (view != Nothing)
             CheckCluster(Checks(view.LocalNode, policy.Drain), asked, issues);
 
-        // The histories are among the cluster properties.
-        var properties = config.OrNull()?.Properties.Values ?? [];
-        var remedies = new Remedies(
-            view, [.. properties.Select(NodeHistory.Parse).OfType<NodeHistory>()], holds.OfPatches, token);
+        var seen = AddRecords(new(view, token, now.Wall) { Configured = policy }, config, holds, planner);
+        var advised = issues.ConvertAll(issue => Adviser.Fit(issue, () => Complete(seen)));
         var report = known with
         {
             AgentStarted = wanted is not null,
-            Refused = NodePlanner.AtLevel(GateLevel.Refuse, policy.Levels(policy.Drain), issues.Select(remedies.Fit)),
+            Refused = NodePlanner.AtLevel(GateLevel.Refuse, policy.Levels(policy.Drain), advised),
             Warnings = NodePlanner.AtLevel(GateLevel.Warn, policy.Levels(policy.Drain), issues),
             Nodes = PlanNodes(planner, nodes, view),
             Notes = [.. Notes(wanted is not null, policy, view, planner)],
         };
-        return PlanSummary.Complete(AddRollout(report, planner, policy, remedies));
+        return PlanSummary.Complete(AddRollout(report, planner, policy, seen));
     }
+
+    private static Situation AddRecords(
+        Situation seen, Fact<ClusterConfig> config, HoldsView holds, NodePlanner planner)
+    {
+        // The histories are among the cluster properties.
+        var properties = config.OrNull()?.Properties.Values ?? [];
+        var parked = seen.Token is { State: TokenState.Parked } token ? seen.View.Node(token.Node) : null;
+        return seen with
+        {
+            Update = planner.Update,
+            Histories = [.. properties.Select(NodeHistory.Parse).OfType<NodeHistory>()],
+            InOurStandby = parked is { Standby: true } ? [parked.Name] : [],
+            Quarantines = holds.OfPatches,
+            Resumed = ClusterQuery.FindResumed(config),
+        };
+    }
+
+    private static Situation Complete(Situation seen) =>
+        StatusQuery.Complete(seen with { Halts = ClusterQuery.ReadHalts() }, StatusQuery.ReadLocal(), wanted: null);
 
     private PlanReport Describe(ClusterView view, Policy policy, NodePlanner planner, List<NodePlan> nodes, Moment now)
     {
@@ -122,7 +139,7 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         };
     }
 
-    private PlanReport AddRollout(PlanReport report, NodePlanner planner, Policy policy, Remedies known)
+    private PlanReport AddRollout(PlanReport report, NodePlanner planner, Policy policy, Situation known)
     {
         var (view, planned) = (known.View, report.Nodes.ToList());
         var player = new PlanRollout(snapshot, view, policy, purpose, progress);

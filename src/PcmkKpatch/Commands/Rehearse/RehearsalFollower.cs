@@ -114,7 +114,7 @@ internal sealed class RehearsalFollower(
         }
 
         if (token is null && report.Outcome == RehearsalReport.Good)
-            return report with { WhatToDo = Remedies.AfterRehearsal(isPatchInstalled()) };
+            return report with { WhatToDo = Step.Join(Adviser.ListStepsAfterRehearsal(isPatchInstalled())) };
         if (token is not { State: TokenState.Halted or TokenState.Parked })
             return report;
         return report with

@@ -51,6 +51,7 @@ internal static class StatusQuery
         var stuck = isAlive ? Heartbeat.FindStuckWorker() : null;
         return new LocalState(journal, isAlive, stuck, ActionRequiredFile.Read())
         {
+            LastRun = Fact.Try(JournalFile.OfThisNode.ReadLast).OrNull(),
             UnreadablePatch = Fact.Try(new ProbationStore().Read).Unknown
                 ?? Fact.Try(ProbationStore.List).Unknown,
             UnreadableRun = Fact.Try(JournalFile.OfThisNode.FindUnreadable).IsKnown(out var why, out var error)
@@ -88,6 +89,7 @@ internal static class ClusterQuery
         var reports = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Report));
         var lacks = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Lacks));
         var bans = BackgroundQuery.Start(Bans.Read);
+        var halts = BackgroundQuery.Start(ReadHalts);
         return () =>
         {
             var view = PacemakerCluster.View(mon.Await(), name.Await(), quorum.Await(), isDcIdle: false);
@@ -104,6 +106,8 @@ internal static class ClusterQuery
                 ReportTexts = reports.Await(),
                 InOurStandby = records.InOurStandby,
                 Quarantines = records.Quarantines,
+                Halts = halts.Await(),
+                Resumed = FindResumed(configured),
                 StoredIssues = [.. FindStoredIssues(records, view)],
                 Update = records.Update,
                 Name = configured.OrNull()?.Properties.GetValueOrDefault("cluster-name"),
@@ -120,32 +124,9 @@ internal static class ClusterQuery
     /// <summary>All that a node knows whose cluster is stopped.</summary>
     public static Situation Without(string node)
     {
-        var self = new NodeView
-        {
-            Name = node,
-            IsMember = true,
-            Online = false,
-            Standby = true,
-            Maintenance = false,
-            Pending = false,
-            Unclean = false,
-        };
-        var view = new ClusterView
-        {
-            LocalNode = node,
-            Dc = null,
-            QuorumByCib = false,
-            QuorumByMembership = false,
-            Maintenance = false,
-            StopAllResources = false,
-            IsDcIdle = false,
-            Nodes = [self],
-            Resources = [],
-        };
         var stored = CibOnDisk.Read();
-        return new(view, stored.Token, DateTimeOffset.UtcNow)
+        return Situation.Outside(node, stored.Token, DateTimeOffset.UtcNow) with
         {
-            IsOutside = true,
             Update = stored.Update,
             Name = ReadStoredName(),
         };
@@ -153,6 +134,13 @@ internal static class ClusterQuery
 
     /// <summary>The name of the cluster, while that does not answer. Pacemaker copies it there from corosync.</summary>
     public static string? ReadStoredName() => CibOnDisk.ReadValue("cib-bootstrap-options-cluster-name");
+
+    /// <summary>Empty if attrd does not answer.</summary>
+    public static IReadOnlyList<Halt> ReadHalts() =>
+        [.. Fact.Try(new CibHalts().ReadPublished).OrNull()?.Values ?? []];
+
+    public static IReadOnlyList<string> FindResumed(Fact<ClusterConfig> config) =>
+        config.OrNull()?.Properties.GetValueOrDefault(CibHalts.ResumedId)?.Split(' ') ?? [];
 
     public static ClusterConfig ReadConfig() => Cib.Parse(CibAdmin.Query().WithoutHistories()).GetClusterConfig();
 

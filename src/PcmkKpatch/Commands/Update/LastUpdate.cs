@@ -21,8 +21,8 @@ internal sealed record LastUpdate(string Id, PastUpdate Past, IReadOnlyList<stri
     {
         static UpdateRefusedException NotNow(string why) => new(Catalogue.UndoNotNow.With(why));
         static UpdateRefusedException Nothing(string why) => new(Catalogue.UndoNothing.With(why));
-        if (token is { State: TokenState.Held } or { State: TokenState.Parked, Use: not TokenUse.Update })
-            throw NotNow(token.State == TokenState.Held ? $"{token.Node} is in its run" : $"{token.Node} is parked");
+        if (OperatorRules.FindWhyNoUndo(token) is { } busy)
+            throw NotNow(busy);
         var known = RolloutHistory.Each(KnownRuns.Read(host, () => null, DateTimeOffset.UtcNow).Runs);
         var runs = known.Where(run => run.Summary is { Updated: not null, IsUndo: false }).ToList();
         // The run of a parked node has not ended, so only that node knows it.

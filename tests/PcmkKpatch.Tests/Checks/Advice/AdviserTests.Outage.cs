@@ -27,6 +27,28 @@ public sealed partial class AdviserTests
         Says(cluster, "^the rollout is in a trial: n2 stays unchanged$", null);
     }
 
+    [TestCase(UpdateKind.All, "updated")]
+    [TestCase(UpdateKind.Undo, "restored")]
+    public void an_update_is_not_called_a_patch(UpdateKind kind, string word)
+    {
+        var request = new UpdateRequest { Id = "u", Kind = kind, Kernel = "", Nodes = ["n2"], By = "a", Since = s_now };
+
+        Says(With(s_held) with { Update = request }, $"^n2 is being {word} ", null);
+        Says(With(Token.Free) with { Update = request }, $"^no node is being {word}", null);
+    }
+
+    [TestCase("due")]
+    [TestCase("waiting token.missing: no rollout is allowed")]
+    [TestCase("waiting schedule.window: no maintenance window is open")]
+    public void with_a_closed_window_you_learn_when_the_rollout_begins(string state)
+    {
+        var policy = Parameters.Defaults with { TimeZone = "UTC", Window = "Sat 02:00-05:00" };
+        var monday = new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero);
+        var seen = With(Token.Free, Published("kpatch-state", state)) with { Configured = policy, Now = monday };
+
+        Says(seen, "The next run begins at .*2026-03-07 02:00", null);
+    }
+
     [Test]
     public void a_service_that_is_down_after_a_failure_needs_you()
     {

@@ -12,6 +12,7 @@ public sealed partial class AdviserTests
     private const string Reboot = "^reboot n2.*: ssh n2 systemctl reboot$";
 
     private static readonly DateTimeOffset s_now = Views.Run.Started;
+    private static readonly string s_since = TimeText.Utc(s_now);
     private static readonly Token s_held = Token.Held("n2", "run-1", "boot", s_now);
     private static readonly Token s_parked = Token.Parked("n2", "run-1", "boot", s_now, "oops");
     private static readonly Token s_own = Token.Held("n1", "run-1", "boot", s_now);
@@ -36,10 +37,10 @@ public sealed partial class AdviserTests
     {
         Says(s_cluster, "no node is being patched", null);
         Says(With(token: null), "^no rollout is allowed$", null);
-        Says(With(s_held), $@"n2 is being patched \(since {s_held.Since}\)", null);
+        Says(With(s_held), $@"n2 is being patched \(since {s_since}\)", null);
         Says(
             With(s_held, Published("kpatch-state", "pause")),
-            $"n2 is patched and in its pause; its run began {s_held.Since}",
+            $"n2 is patched and in its pause; its run began {s_since}",
             null);
     }
 
@@ -215,9 +216,9 @@ public sealed partial class AdviserTests
     public void what_to_do_is_never_read_from_the_state_of_another_node(string state, bool isParked)
     {
         var cluster = With(isParked ? s_parked : Token.Free, Published("kpatch-state", state));
-        var (summary, whatToDo) = Adviser.Advise(cluster);
-        Assert.That(summary, Does.StartWith("n2").And.Not.Contain("evil"));
-        Assert.That(whatToDo, Is.Not.Null.And.Not.Contain("evil"));
+        var advice = Adviser.Advise(cluster);
+        Assert.That(advice.Summary, Does.StartWith("n2").And.Not.Contain("evil"));
+        Assert.That(advice.WhatToDo, Is.Not.Null.And.Not.Contain("evil"));
     }
 
     [TestCase('T', "^n1: the worker is stopped$", "kill -CONT 123")]
@@ -271,8 +272,8 @@ public sealed partial class AdviserTests
         var here = s_here with { WorkerAlive = true, ActionRequired = new("the worker cannot continue: crm_mon") };
 
         Says(With(s_own), "^n1: action required: the worker cannot continue", "then continues by itself$", here);
-        Says(With(s_own), @$"^n1 is being patched \(since {s_own.Since}\)$", null, here with { ActionRequired = null });
-        Says(With(s_held), @$"^n2 is being patched \(since {s_held.Since}\)$", null, here);
+        Says(With(s_own), @$"^n1 is being patched \(since {s_since}\)$", null, here with { ActionRequired = null });
+        Says(With(s_held), @$"^n2 is being patched \(since {s_since}\)$", null, here);
     }
 
     [Test]
@@ -342,7 +343,7 @@ public sealed partial class AdviserTests
         Says(
             s_cluster with { Quarantines = [new Quarantine("n2", "boot", "kpatch_1", "abcd", s_now)] },
             "^n2 failed soon after it had loaded kpatch_1, so that patch is quarantined$",
-            "^install a newer patch .*: pcmk-kpatch quarantine$");
+            "^install a newer patch .*: pcmk-kpatch quarantine. To wait for that patch: pcmk-kpatch resume$");
     }
 
     [Test]
@@ -388,8 +389,8 @@ public sealed partial class AdviserTests
 
     private static void Says(Situation cluster, string summary, string? remedy, LocalState? here = null)
     {
-        var (said, whatToDo) = Adviser.Advise(cluster with { Here = here ?? s_here });
-        Assert.That(said, Does.Match(summary));
-        Assert.That(whatToDo, remedy is null ? Is.Null : Does.Match(remedy));
+        var advice = Adviser.Advise(cluster with { Here = here ?? s_here });
+        Assert.That(advice.Summary, Does.Match(summary));
+        Assert.That(advice.WhatToDo, remedy is null ? Is.Null : Does.Match(remedy));
     }
 }

@@ -40,7 +40,7 @@ public sealed class TokenChecksTests
         var halted = Token.Halted("b", "r", "boot", s_night, "db is down", use);
 
         Assert.That(
-            TokenChecks.Check(halted, Parameters.Defaults, s_now).Single().Remedy, Does.Contain($": {command}"));
+            Adviser.Advise(new(Views.Cluster, halted, s_now.Wall)).WhatToDo, Does.Contain($": {command}"));
     }
 
     private static void Expect(string id, Token token, bool isAction)

@@ -64,6 +64,11 @@ public sealed class FleetSetupChecksTests
     }
 
     [Test]
+    public void a_new_node_needs_the_package() => Assert.That(
+        FleetSetupChecks.WithoutAgent(s_well with { Nodes = [Views.Node("new")] }, config: null).Single().Remedy,
+        Does.StartWith("install the package pcmk-kpatch on new"));
+
+    [Test]
     public void a_node_without_the_agent_is_not_reported_if_that_has_a_known_reason()
     {
         var agent = new AgentDefinition { Id = "kpatch", Wrapping = Wrapping.Clone, Wrapper = "kpatch-clone" };

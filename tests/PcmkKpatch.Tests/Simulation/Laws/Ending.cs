@@ -135,7 +135,7 @@ internal static class Ending
 
     // Law 16: you have put the nodes with newer data in standby, and this one has told you that it waits.
     private static bool KeepsStaleCopy(World world, SimNode node) =>
-        node.Runtime.RequiredAction?.Contains(Catalogue.ReplicaStale.Id, StringComparison.Ordinal) == true
+        node.Runtime.Action?.IssueId == Catalogue.ReplicaStale.Id
         && world.Nodes.TrueForAll(other => other.Partition?.Cib.InStandby(other.Name) == true);
 
     // Law 10. With a shared file system, a drain has risks of its own. And nothing shows that a slow stop was fixed.
@@ -187,7 +187,7 @@ internal static class Ending
 
     // Law 16: you have put all other nodes in standby, and this one has told you that it waits.
     private static bool WaitsForReplica(World world, SimNode node, Partition partition) =>
-        node.Runtime.RequiredAction?.Contains(Catalogue.ReplicaBehind.Id, StringComparison.Ordinal) == true
+        node.Runtime.Action?.IssueId == Catalogue.ReplicaBehind.Id
         && world.Nodes.TrueForAll(other => other == node || partition.Cib.InStandby(other.Name));
 
     private static bool MayBeUpdated(World world, SimNode node, Partition partition) =>

@@ -31,11 +31,11 @@ public sealed class MissingTokenTests
 
         story.World.Run(TimeSpan.FromMinutes(10));
 
-        Assert.That(story.A.Worker.LastMessage, Does.Contain("(token.missing)").And.Contain("pcmk-kpatch resume"));
+        Assert.That(story.A.Worker.LastMessage, Does.Contain("(token.missing)").And.Contain("pcmk-kpatch status"));
         Assert.That(
             story.A.StateAttribute,
-            Does.StartWith("action-required token.missing: no rollout is allowed. To do: allow it")
-                .And.EndWith("(services fail over)"),
+            Does.StartWith("action-required token.missing: no rollout is allowed. To do: see how")
+                .And.EndWith("pcmk-kpatch status"),
             "what to do is published as a whole");
         Assert.That(story.A.Worker.Notices[^1].Event, Is.EqualTo(Event.ActionRequired));
     }

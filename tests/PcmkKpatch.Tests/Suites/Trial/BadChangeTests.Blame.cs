@@ -37,6 +37,6 @@ public sealed partial class BadChangeTests
 
         story.Until(() => story.Token.State == TokenState.Parked, "it is parked", s_long);
 
-        Assert.That(ParkedAdvice.Find(story.Token), Does.Not.Contain("grubby").And.Contain("systemctl reboot"));
+        Assert.That(Adviser.ListStepsForParked(story.Token, requested: null).Single(), Is.TypeOf<Step.Reboot>());
     }
 }

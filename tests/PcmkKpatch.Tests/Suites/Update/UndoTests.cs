@@ -35,8 +35,7 @@ public sealed class UndoTests
         var story = UpdateTests.Requested(new() { Nodes = nodes, Policy = Parameters.Defaults });
         BreakDatabase(story.World, Harm.NoStart);
         story.Until(() => story.Token.State == TokenState.Halted, "it halts", s_long).UntilEnded();
-        var histories = new SimPorts(story.World, story.A) { IsReliable = true }.All.Trials.ReadHistories();
-        Assert.That(new RolloutAdvice(Views.Cluster, story.Token, histories).HowToContinue(), Does.EndWith("--undo"));
+        Assert.That(Adviser.Advise(SimStatus.Read(story.World, story.A)!).WhatToDo, Does.EndWith("--undo"));
 
         story.World.Admin.Updates.Undo();
 

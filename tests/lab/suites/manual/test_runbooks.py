@@ -75,7 +75,7 @@ def test_the_token_of_a_node_that_cannot_be_fenced(rollout):
     lab.wait_until("node3 is unclean", lambda: node3(lab).get("unclean") == "true", 120)
 
     status = rollout.status()
-    assert "node3 was lost during patching and is not fenced yet" in status["summary"]
+    assert "node3 was lost during its run and is not fenced yet" in status["summary"]
     assert "pcs stonith confirm node3" in status["what_to_do"]
     refused = lab.on(1, ["pcmk-kpatch", "release"], check=False)
     assert refused.exit_code == 1 and "unclean" in refused.stderr
