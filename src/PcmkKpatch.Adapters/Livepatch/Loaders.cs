@@ -101,8 +101,10 @@ internal static class Kmod
             var answer = Tool.TryRun("insmod", [path], s_deadline);
             if (answer.ExitCode == 0)
                 return new LoadAnswer("");
-            var error = answer.LastLine.Edit(line => line.Replace("insmod: ", "", StringComparison.Ordinal));
-            return new LoadAnswer($"insmod: {error.KeepError("insmod")}");
+            const string Name = "insmod: ";
+            var error = answer.LastLine
+                .Edit(line => line.StartsWith(Name, StringComparison.Ordinal) ? line[Name.Length..] : line);
+            return new LoadAnswer(Name + error.KeepError("insmod"));
         }
         catch (ToolFailedException e)
         {

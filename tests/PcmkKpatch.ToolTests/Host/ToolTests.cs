@@ -41,7 +41,8 @@ internal sealed class ToolTests
         Assert.That((failure.ExitCode, failure.Reason.Shown), Is.EqualTo((3, "the reason")));
         Assert.That(failure.Command, Does.StartWith("sh -c "));
         Assert.That(
-            Assert.Throws<ToolFailedException>(() => Tool.Run("sh", ["-c", "echo to standard output; exit 3"]))!.Reason,
+            Assert.Throws<ToolFailedException>(() => Tool.Run("sh", ["-c", "echo to standard output; exit 3"]))!
+                .Reason.Shown,
             Is.EqualTo("to standard output"));
         Assert.That(
             Assert.Throws<ToolFailedException>(() => Tool.Run("sh", ["-c", "exit 3"]))!.Reason,

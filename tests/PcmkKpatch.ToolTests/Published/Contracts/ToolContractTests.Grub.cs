@@ -91,7 +91,7 @@ internal sealed partial class ToolContractTests
     {
         Shell.WriteProgram("/usr/sbin/grub2-editenv", $"[ $2 = set ] || exit 0; {GrubError(error).Script}");
         Assert.That(new BootLoader().TryOnce(New, Old).Shown, Does.Contain(error));
-        Assert.That(new BootLoader().SetDefault(Old), Does.Contain(error));
+        Assert.That(new BootLoader().SetDefault(Old).Shown, Does.Contain(error));
     });
 
     [Test]
