@@ -28,8 +28,8 @@ public sealed class StructureTests
     private const string Stored = "Stored";
     private static readonly string[] s_hooks =
     [
-        "Metadata", "NodeReports", "NodeState", "ParameterChecks", "ParameterReader", "Preflight", "ReturnSteps",
-        "Token", "WorkerPublishing",
+        "Metadata", "NodeFindings", "NodeReports", "NodeState", "ParameterChecks", "ParameterReader", "Preflight",
+        "ReturnSteps", "Token", "WorkerPublishing",
     ];
 
     // The folder of each change, its record, and its owners.

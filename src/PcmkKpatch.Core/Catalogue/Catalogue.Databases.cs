@@ -13,6 +13,7 @@ public static partial class Catalogue
     public static Issue BecauseReplicaIsBehind(Issue stranded, string resource, string replicas) => stranded with
     {
         Why = $"{stranded.Why}. The replica of {resource} is behind, and cannot be promoted on {replicas}",
+        Values = [.. stranded.Values, ("replicas", replicas)],
         Remedy = "wait until the replica has caught up, or repair the replication; see: crm_mon -1A. The run is then "
             + "tried again",
     };

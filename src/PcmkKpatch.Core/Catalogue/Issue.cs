@@ -38,9 +38,28 @@ public sealed record Issue(string Id, string Why, string Remedy)
     [JsonIgnore]
     public string? Cause { get; init; }
 
+    /// <summary>What <see cref="Why"/> names, in its order. A list has one entry for each of its items.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<(string Name, string Value)> Values { get; init; } = [];
+
     /// <summary>What follows from it.</summary>
     [JsonIgnore]
     public IssueKind Kind => Catalogue.Find(Id);
+
+    /// <summary>One of its values is exactly that: a node, a resource, a patch or the id of an issue.</summary>
+    public bool Names(string name) => Values.Any(one => one.Value == name);
+
+    /// <summary>The issue with more words around its own. They count as a value.</summary>
+    public Issue Reword(string before, string after) =>
+        this with { Why = before + Why + after, Values = [.. Values, ("more", before + after)] };
+
+    /// <summary>Without the values: they are in its words.</summary>
+    public bool Equals(Issue? other) => other is not null
+        && (Id, Why, Remedy, Command, Node, Severity, Since, Cause) == (other.Id, other.Why, other.Remedy,
+            other.Command, other.Node, other.Severity, other.Since, other.Cause);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Id, Why);
 
     /// <inheritdoc/>
     public override string ToString() => $"{Why} ({Id})";
@@ -91,8 +110,7 @@ public sealed record IssueKind(string Id, string Why, string Remedy = "")
     public bool ShortensLists { get; init; }
 
     /// <summary>The words in braces, in the order in which they first appear.</summary>
-    public IReadOnlyList<string> Placeholders =>
-        [.. (Why + Remedy + Command).Split('{').Skip(1).Select(part => part.Split('}')[0]).Distinct()];
+    public IReadOnlyList<string> Placeholders => FindPlaceholders(Why + Remedy + Command);
 
     /// <summary>The issue with its words filled in. In a command, each value is quoted for a shell.</summary>
     /// <param name="values">One value for each of <see cref="Placeholders"/>.</param>
@@ -122,8 +140,15 @@ public sealed record IssueKind(string Id, string Why, string Remedy = "")
         {
             Command = Command is null ? null : Fill(Command, mayHaveCommands: true),
             Severity = Severity,
+            Values = [.. FindPlaceholders(Why).SelectMany(name => ListItems(named[name]).Select(item => (name, item)))],
         };
     }
+
+    private static List<string> FindPlaceholders(string template) =>
+        [.. template.Split('{').Skip(1).Select(part => part.Split('}')[0]).Distinct()];
+
+    private IEnumerable<string> ListItems(object value) =>
+        value is IEnumerable<object> list ? list.Select(Show) : [Show(value)];
 
     private string Quote(object value) => value is IEnumerable<string> list ? list.AsWords() : Show(value).AsWord();
 

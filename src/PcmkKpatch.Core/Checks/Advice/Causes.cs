@@ -13,8 +13,8 @@ public enum Link
     /// <summary>The cause names all that the effect names: its node and each resource.</summary>
     SameNames,
 
-    /// <summary>Both say that the same tool has failed.</summary>
-    SameTool,
+    /// <summary>Both have the same reason.</summary>
+    SameReason,
 
     /// <summary>The effect is about the only node that is in service.</summary>
     LastNode,
@@ -46,10 +46,10 @@ public static class Causes
     [
         // Something cannot be read.
         ([ClusterUnknown], Link.Always, [TokenUnknown, QuorumUnknown, CorosyncUnknown, .. s_unknownWithoutCib]),
-        ([TokenUnknown], Link.Always, [TokenMissing]),
-        ([TokenUnknown], Link.SameTool, [KernelUnknown, .. s_unknownWithoutCib]),
-        ([DrainForecastUnknown], Link.SameTool, [SurvivableUnknown, FencingUnknown]),
-        ([SurvivableUnknown], Link.SameTool, [QuorumUnknown]),
+        ([TokenUnknown], Link.Always, [TokenMissing, .. s_unknownWithoutCib]),
+        ([TokenUnknown], Link.SameReason, [KernelUnknown]),
+        ([DrainForecastUnknown], Link.SameReason, [SurvivableUnknown, FencingUnknown]),
+        ([SurvivableUnknown], Link.SameReason, [QuorumUnknown]),
 
         // The agent is not started.
         (

@@ -13,8 +13,6 @@ public sealed record Finding(Issue Issue, string? Node = null, bool IsFixedThere
 /// <param name="nodes">The nodes of the cluster. Empty if it does not answer.</param>
 public sealed class FindingList(IReadOnlyList<NodeView> nodes)
 {
-    private static readonly char[] s_separators = [' ', ',', ':', ';', '(', ')', '='];
-
     private static readonly ILookup<string, (string Cause, Link Link)> s_causes =
         Causes.All.ToLookup(rule => rule.Effect, rule => (rule.Cause, rule.Link));
 
@@ -37,38 +35,37 @@ public sealed class FindingList(IReadOnlyList<NodeView> nodes)
     {
         var isError = effect.Issue.Severity == Severity.Error;
         var causes = findings.Where(other => !isError || other.Issue.Severity == Severity.Error).ToList();
-        var words = Words(effect.Issue.Why);
-        if (Causes.IsQuote(effect.Issue.Id) && causes.Exists(cause => IsQuoted(cause, effect, words)))
+        if (Causes.IsQuote(effect.Issue.Id) && causes.Exists(cause => IsQuoted(cause, effect)))
             return true;
         var links = s_causes[effect.Issue.Id].ToLookup(rule => rule.Link, rule => rule.Cause);
         List<Finding> Linked(Link link) => causes.FindAll(cause => links[link].Contains(cause.Issue.Id));
         var own = NodesOf(effect);
-        var names = words.Except(Words(effect.Issue.Kind.Why)).ToList();
+        var values = effect.Issue.Values;
+        bool NamesAll(Finding cause) => values.Count > 0 && values.All(one => cause.Issue.Names(one.Value));
+        bool HasReason(Finding cause) => values.Any(one => one.Name == "reason" && cause.Issue.Values.Contains(one));
         return Linked(Link.Always).Count > 0
             || (own.Count > 0 && !own.Except(Linked(Link.SameNode).SelectMany(NodesOf)).Any())
-            || Linked(Link.SameNames).Exists(cause => !names.Except(Words(cause.Issue.Why)).Any())
-            || Linked(Link.SameTool).Exists(cause => words.Intersect(ToolOf(cause.Issue)).Any())
+            || Linked(Link.SameNames).Exists(NamesAll)
+            || Linked(Link.SameReason).Exists(HasReason)
             || (Linked(Link.LastNode).Count > 0 && IsLastInService(effect.Node));
     }
 
-    private static bool IsQuoted(Finding cause, Finding quote, List<string> words) =>
-        words.Contains(cause.Issue.Id) && (cause.Node is null || cause.Node == quote.Node);
-
-    // The message of a tool that failed begins with its name.
-    private static IEnumerable<string> ToolOf(Issue unknown) => Words(unknown.Why.Split(": ", 2)[^1]).Take(1);
+    private static bool IsQuoted(Finding cause, Finding quote) =>
+        quote.Issue.Names(cause.Issue.Id) && (cause.Node is null || cause.Node == quote.Node);
 
     private bool IsLastInService(string? name) =>
         nodes.Where(node => node is { IsInService: true, IsLost: false }).ToList() is [var last] && last.Name == name;
 
     private List<string> NodesOf(Finding finding) =>
-        (finding.Node ?? finding.Issue.Node) is { } node ? [node] : Words(finding.Issue.Why).FindAll(_names.Contains);
+        (finding.Node ?? finding.Issue.Node) is { } node ? [node] : [.. _names.Where(finding.Issue.Names)];
 
     // A finding of the cluster may be about one node, too.
     private Finding WithNamedNode(Finding finding) =>
         NodesOf(finding).Distinct().ToList() is [var node] ? finding with { Node = node } : finding;
 
-    private static string WithoutNode(Finding finding) =>
-        string.Join(' ', Words(finding.Issue.Why).Select(word => word == finding.Node ? "{node}" : word));
+    private static string WithoutNode(Finding finding) => finding.Node is { } node && finding.Issue.Names(node)
+        ? string.Join(", ", finding.Issue.Values.Select(one => one.Value == node ? "{node}" : one.Value))
+        : finding.Issue.Why;
 
     // Only this node's own finding says completely what to do.
     private static Issue JoinSame(List<Finding> same, string? localNode)
@@ -79,8 +76,7 @@ public sealed class FindingList(IReadOnlyList<NodeView> nodes)
         if (same.Exists(one => one.Node is null) || all.SequenceEqual([localNode]))
             return issue;
         var names = string.Join(", ", all);
-        var isNamed = Words(issue.Why).Contains(first.Node!);
-        issue = isNamed ? AddOthers(first, same, all) : issue with { Why = $"{names}: {issue.Why}" };
+        issue = issue.Names(first.Node!) ? AddOthers(first, same, all) : issue with { Why = $"{names}: {issue.Why}" };
         var there = issue.Remedy.Length == 0 ? $"type this on {names}" : $"on {names}: {issue.Remedy}";
         return issue with { Node = names, Remedy = same.Exists(one => one.IsFixedThere) ? there : issue.Remedy };
     }
@@ -92,7 +88,7 @@ public sealed class FindingList(IReadOnlyList<NodeView> nodes)
         if (others.Length == 0)
             return issue;
         var commands = same.Select(one => one.Issue.Command).OfType<string>().Distinct();
-        var isForFirst = Words(issue.Remedy).Contains(first.Node!);
+        var isForFirst = same.Exists(one => one.Issue.Remedy != issue.Remedy);
         return issue with
         {
             Why = $"{issue.Why}. The same holds for {others}",
@@ -100,7 +96,4 @@ public sealed class FindingList(IReadOnlyList<NodeView> nodes)
             Command = issue.Command is null ? null : string.Join("; ", commands),
         };
     }
-
-    private static List<string> Words(string text) =>
-        [.. text.Split(s_separators, StringSplitOptions.RemoveEmptyEntries).Select(word => word.TrimEnd('.'))];
 }

@@ -53,6 +53,7 @@ public sealed record NodeFindings(DateTimeOffset At, IReadOnlyList<Issue> Issues
         return new Issue(id, why, isComplete ? kind.Remedy : "see there what to do: pcmk-kpatch check")
         {
             Severity = known,
+            Values = Stored.PublishedValues.Read(kind, why),
             Command = isComplete ? kind.Command : null,
         };
     }

@@ -22,7 +22,9 @@ public static class PublishedWork
     /// <summary>What to do about the issue that a node's state names, if the catalogue alone can say that.</summary>
     public static Issue WithRemedy(Issue quote, NodeView node)
     {
-        var kind = Catalogue.Find(NodeState.Parse(node.State).Cause.Split(' ')[^1]);
+        var ids = NodeState.Parse(node.State).Cause.Split(' ');
+        quote = quote with { Values = [.. quote.Values, .. ids.Select(id => ("issue", id))] };
+        var kind = Catalogue.Find(ids[^1]);
         var isComplete = kind.Remedy.Length > 0 && !kind.Remedy.Contains('{', StringComparison.Ordinal);
         return isComplete && kind.Command is null ? quote with { Remedy = $"on {node.Name}: {kind.Remedy}" } : quote;
     }

@@ -68,7 +68,7 @@ public static class FencingChecks
         {
             var issue = Catalogue.FencingNoDevice.With(view.Node);
             var unfit = string.Join(", ", devices.Select(device => device.UnfitAgent).OfType<string>().Distinct());
-            yield return unfit.Length == 0 ? issue : issue with { Why = $"{issue.Why}: {unfit} does not count" };
+            yield return unfit.Length == 0 ? issue : issue.Reword("", $": {unfit} does not count");
         }
         else
         {

@@ -19,7 +19,7 @@ internal sealed class CheckText(bool all)
             Write(text, "Waiting", $"until these nodes have checked themselves: {string.Join(", ", awaited)}");
         _printed ??= [];
         bool MayBeLate(Issue finding) => finding.Id.StartsWith("fleet.", StringComparison.Ordinal)
-            || awaited.Any(node => finding.Node == node || finding.Why.Contains(node, StringComparison.Ordinal));
+            || awaited.Any(node => finding.Node == node || finding.Names(node));
         WriteFindings(text, Choose(report).Where(finding => !MayBeLate(finding)));
         Console.Out.Write(text);
     }

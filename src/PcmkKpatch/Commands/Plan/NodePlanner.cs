@@ -200,7 +200,7 @@ internal sealed class NodePlanner(
             return plans[0];
         var what = work.Update is null ? $"no reboot into {work.Kernel}" : "no update";
         var ofReboot = plans[0].Refused.Select(issue =>
-            issue with { Why = $"{what}: {issue.Why}", Severity = Severity.Warning });
+            issue.Reword($"{what}: ", "") with { Severity = Severity.Warning });
         return plans[1] with { Warnings = [.. ofReboot, .. plans[1].Warnings] };
     }
 

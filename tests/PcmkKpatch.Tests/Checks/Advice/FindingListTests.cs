@@ -26,7 +26,7 @@ public sealed class FindingListTests
     [TestCase("n2", "db", "survivable.stranded")]
     public void a_crash_is_only_named_if_it_strands_more_than_the_drain(string node, string lost, string? id = null) =>
         Show(
-            new(Catalogue.DrainStranded.With("n1", "db, web"), "n1"),
+            new(Catalogue.DrainStranded.With("n1", (string[])["db", "web"]), "n1"),
             new(Catalogue.SurvivableStranded.With(node, lost.Split(' ').ToList()), node)).Expect("drain.stranded", id);
 
     [Test]
@@ -71,7 +71,25 @@ public sealed class FindingListTests
     [TestCase("kernel.transition", "plan.waiting")]
     public void a_node_that_reports_a_finding_does_not_repeat_it(string reported, string? id = null) => Show(
         new(Catalogue.ScheduleWindow.With("wait")),
-        new(Catalogue.PlanWaiting.With("n2", $"waiting {reported}: some words"), "n2")).Expect("schedule.window", id);
+        new(Report($"waiting {reported}: no word of (schedule.window) counts"), "n2")).Expect("schedule.window", id);
+
+    [Test]
+    public void a_node_that_a_reason_only_mentions_is_not_explained_by_it() => Show(
+        new(Catalogue.TokenParked.With("n1", "today", "it has lost n2 at noon")),
+        new(Catalogue.FleetSilent.With("n2"), "n2")).Expect("token.parked", "fleet.silent");
+
+    [Test]
+    public void each_published_issue_has_its_values_again()
+    {
+        foreach (var kind in Catalogue.All.Where(kind => !kind.Why.Contains("}{", StringComparison.Ordinal)))
+        {
+            var issue = kind.With([.. kind.Placeholders.Select(name => name.ToUpperInvariant())]);
+
+            var read = NodeFindings.Parse(new NodeFindings(DateTimeOffset.UnixEpoch, [issue]).Text)!.Issues.Single();
+
+            Assert.That(read.Values, Is.EqualTo(issue.Values), kind.Id);
+        }
+    }
 
     [Test]
     public void what_several_nodes_find_in_themselves_names_each_once()
@@ -108,6 +126,9 @@ public sealed class FindingListTests
 
         Assert.That(Show(Of("n2"), Of("n3")).Single().Command, Is.EqualTo("fix n2; fix n3"));
     }
+
+    private static Issue Report(string state) => PublishedWork.WithRemedy(
+        Catalogue.PlanWaiting.With("n2", state), Views.Node("n2").Publishing((AttributeNames.State, state)));
 
     private static Finding[] Silence(string node) =>
     [
