@@ -225,6 +225,9 @@ internal sealed class Agent(ILogger log)
     // Pacemaker takes the last line of this form as the reason for the exit code, and keeps 128 bytes of it.
     private static ExitCode Fail(ExitCode code, string why)
     {
+        // Otherwise the cluster writes it into the CIB (law 17).
+        if (OcfEnvironment.IsDebugStart)
+            why = ProgramOutputFile.ShowByHand(why);
         try
         {
             Console.Error.WriteLine($"ocf-exit-reason:{PlainText.Clean(why.ReplaceLineEndings(" "), LongestReason)}");

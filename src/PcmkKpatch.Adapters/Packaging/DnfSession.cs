@@ -104,7 +104,7 @@ internal sealed class DnfSession : IDisposable
             var question = new DownloadQuestion([.. places.Keys], unfinished.FullName);
             var files = Ask(question, DnfJson.Default.DnfFiles, deadline).Files;
             if (files.FirstOrDefault(file => !file.Distrust.IsEmpty) is { } bad)
-                return bad.Distrust.KeepAfter($"the GPG check of {bad.Id.Name} has failed", "dnf");
+                return bad.Distrust.KeepAfter($"GPG check FAILED for {bad.Id.Name}", "dnf");
             // After a power cut, a file in its place must be complete.
             Tool.Run("sync", ["--file-system", folder], deadline);
             foreach (var file in files)

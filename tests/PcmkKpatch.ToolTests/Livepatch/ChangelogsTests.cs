@@ -50,7 +50,7 @@ internal sealed class ChangelogsTests
         AddNewerKernel(Newer);
         var need = Check(patch: null);
         Assert.That((need.Answer, need.Open), Is.EqualTo((RebootAnswer.Unknown, (int?)null)));
-        Assert.That(need.Why, Does.Contain("is not owned by any package"));
+        Assert.That(need.Why.Shown, Does.Contain("is not owned by any package"));
     });
 
     [Test]

@@ -159,7 +159,7 @@ internal sealed class PackagesTests
     {
         var refusal = Refused(node.Packages.Find(Rpms.Kernel));
         Assert.That(refusal.Id, Is.EqualTo("patch.transaction"));
-        Assert.That(refusal.Why, Does.Contain("nothing provides no-such-thing"));
+        Assert.That(refusal.Why.Shown, Does.Contain("nothing provides no-such-thing"));
     });
 
     [TestCase(0, "holds no kernel module")]
@@ -315,6 +315,7 @@ internal sealed class PackagesTests
     private static PatchModule Found(PatchChoice choice) =>
         choice is PatchChoice.Found found ? found.Module : throw new AssertionException($"not found: {choice}");
 
-    private static Issue Refused(PatchChoice choice) =>
-        choice is PatchChoice.Unusable unusable ? unusable.Why : throw new AssertionException($"not refused: {choice}");
+    private static Issue Refused(PatchChoice choice) => choice is PatchChoice.Unusable(var issue)
+        ? issue with { Why = issue.Why.Shown! }
+        : throw new AssertionException($"not refused: {choice}");
 }

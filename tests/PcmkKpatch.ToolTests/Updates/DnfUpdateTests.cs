@@ -91,7 +91,7 @@ internal sealed class DnfUpdateTests
             var skipped = Prepare().Skipped;
 
             Assert.That(skipped.Select(package => package.Name), Is.EqualTo(["kernel-core", "lib"]));
-            Assert.That(skipped[1].Reason, Does.Contain("vendor-db"));
+            Assert.That(skipped[1].Reason.Shown, Does.Contain("vendor-db"));
         },
         Rpms.Other("vendor-db", more: "Requires: lib = 1"));
 

@@ -112,7 +112,7 @@ internal sealed class KernelUpdateTests
         node =>
         {
             Load("drbd");
-            Assert.That(Offer().Preview.Skipped.Single().Reason, Does.Contain("drbd"));
+            Assert.That(Offer().Preview.Skipped.Single().Reason.Shown, Does.Contain("drbd"));
 
             node.Offer([.. Rpms.Kernels(Next, more: "abi=0x2"), Driver(2), Driver(3)]);
             Assert.That(Offer().Preview.Changes.Select(change => change.Describe()),

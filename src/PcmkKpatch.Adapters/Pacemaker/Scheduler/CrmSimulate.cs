@@ -255,11 +255,13 @@ internal sealed class Simulation : IDisposable
             var began = Stopwatch.GetTimestamp();
             // Without --save-output it writes the whole CIB into Pacemaker's folder, and leaves it there if it is
             // killed.
-            Tool.Run(Name,
+            var answer = Tool.TryRun(Name,
             [
                 "--quiet", "--xml-file", _scratch.At(CibFile),
                 "--save-output", _scratch.At(Output), "--save-graph", _scratch.At(GraphFile),
             ]);
+            if (answer.ExitCode != 0)
+                throw Failed(answer.ExitCode, answer.LastLine.Edit(WithoutFolder).KeepError(Name));
             _times.Add(Stopwatch.GetElapsedTime(began));
             using var file = File.OpenText(_scratch.At(GraphFile));
             return Graph.Read(file);
@@ -274,7 +276,8 @@ internal sealed class Simulation : IDisposable
         }
     }
 
-    // Without the path of our files. It is different each time, so the same failure would be reported again and again.
-    private ToolFailedException Failed(int? exitCode, string reason) =>
-        new(Name, exitCode, reason.Replace(_scratch.At("") + "/", "", StringComparison.Ordinal));
+    private ToolFailedException Failed(int? exitCode, string why) => new(Name, exitCode, WithoutFolder(why));
+
+    // The path of our files is different each time, so the same failure would be reported again and again.
+    private string WithoutFolder(string text) => text.Replace(_scratch.At("") + "/", "", StringComparison.Ordinal);
 }

@@ -246,7 +246,7 @@ internal sealed partial class AgentLifeTests : IDisposable
             """);
         var start = _box.Act("start");
         Assert.That(start.ExitCode, Is.Zero, start.ToString());
-        Assert.That(start.Errors, Does.Match("the worker cannot be started: systemctl start .*Host is down"));
+        Assert.That(start.Errors, Does.Match("the worker cannot be started: systemctl start .*see systemctl in "));
         _box.Lay(_box.State("run.journal"), "a run");
         Assert.That(_box.Act("monitor").ExitCode, Is.Zero);
         Assert.That(File.Exists(_box.Runtime("../worker")));
@@ -261,8 +261,10 @@ internal sealed partial class AgentLifeTests : IDisposable
         var monitor = _box.Act("monitor");
         Assert.That(
             (start.ExitCode, monitor.ExitCode), Is.EqualTo(((int)ExitCode.Generic, (int)ExitCode.Degraded)));
-        foreach (var answer in (Answer[])[start, monitor])
-            Assert.That(answer.Errors, Does.Match("ocf-exit-reason:systemctl start .*Host is down"));
+        Assert.That(start.Errors, Does.Match("ocf-exit-reason:systemctl start .*Host is down"));
+        Assert.That(
+            monitor.Errors, Does.Match("ocf-exit-reason:systemctl start .*see systemctl in ").And.Not.Contain("down"));
+        Assert.That(File.ReadAllText(_box.State("output")), Does.Contain("Host is down"));
     }
 
     [Test]

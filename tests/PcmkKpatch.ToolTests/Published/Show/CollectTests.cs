@@ -68,7 +68,8 @@ internal sealed partial class CollectTests : IDisposable
         Assert.That(answer.ExitCode, Is.Zero, answer.ToString());
         Assert.That(
             Part("MANIFEST"),
-            Does.Contain("cluster/cib.xml: missing: cibadmin --query: exit code 102: no cluster here")
+            Does.Contain("cluster/cib.xml: missing: cibadmin --query: exit code 102: ")
+                .And.Not.Contain("no cluster here")
                 .And.Contain("status.json: missing"));
         Assert.That(Part("files/var/lib/pcmk-kpatch/last.json"), Is.EqualTo("{}\n"));
     }
