@@ -73,7 +73,7 @@ internal static class KpatchUtility
         var isStalled = answer.Says("did not complete its transition")
             || answer.Errors.Contains("transition stalled");
         var error = answer.Errors.Edit(LeaveOutNoise) is { IsEmpty: false } reasons ? reasons : answer.LastLine;
-        return new LoadAnswer($"kpatch: {error.Keep("kpatch") ?? "exit code 1, and no error message"}", isStalled);
+        return new LoadAnswer(Kmod.Describe("kpatch", answer.ExitCode, error), isStalled);
     }
 
     // insmod's reason comes before the utility's own last line, and is repeated for each try.
@@ -93,6 +93,20 @@ internal static class Kmod
 {
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(120);
 
+    // insmod's words for the kernel's error numbers. These copies are ours, so every node may show them.
+    private static readonly string[] s_refusals =
+    [
+        "Device or resource busy", "Invalid parameters", "Invalid module format", "File exists",
+        "Key was rejected by service", "Required key not available", "Unknown symbol in module",
+        "Operation not permitted", "Permission denied", "Cannot allocate memory",
+    ];
+
+    /// <summary>Why that tool has not loaded a module.</summary>
+    public static string Describe(string tool, int exitCode, PrintedText error) =>
+        s_refusals.FirstOrDefault(error.Contains) is { } refusal
+            ? error.KeepAfter($"{tool}: {refusal}", tool)
+            : $"{tool}: {error.Keep(tool) ?? $"exit code {exitCode}, and no error message"}";
+
     /// <summary>Runs "insmod FILE", which returns as soon as the patch transition has begun.</summary>
     public static LoadAnswer Insert(string path)
     {
@@ -104,7 +118,7 @@ internal static class Kmod
             const string Name = "insmod: ";
             var error = answer.LastLine
                 .Edit(line => line.StartsWith(Name, StringComparison.Ordinal) ? line[Name.Length..] : line);
-            return new LoadAnswer(Name + error.KeepError("insmod"));
+            return new LoadAnswer(Describe("insmod", answer.ExitCode, error));
         }
         catch (ToolFailedException e)
         {

@@ -104,7 +104,7 @@ internal sealed class DnfSession : IDisposable
             var question = new DownloadQuestion([.. places.Keys], unfinished.FullName);
             var files = Ask(question, DnfJson.Default.DnfFiles, deadline).Files;
             if (files.FirstOrDefault(file => !file.Distrust.IsEmpty) is { } bad)
-                return bad.Distrust.KeepAfter($"GPG check FAILED for {bad.Id.Name}", "dnf");
+                return DescribeDistrust(bad);
             // After a power cut, a file in its place must be complete.
             Tool.Run("sync", ["--file-system", folder], deadline);
             foreach (var file in files)
@@ -135,6 +135,12 @@ internal sealed class DnfSession : IDisposable
         return line.StartsWith("#!", StringComparison.Ordinal) && line.Contains("python", StringComparison.Ordinal)
             ? line[2..].Split(' ', StringSplitOptions.RemoveEmptyEntries)
             : throw new ToolFailedException(dnf, null, "it is not dnf 4, which is a Python script");
+    }
+
+    private static string DescribeDistrust(DnfFile file)
+    {
+        var why = file.Distrust.Contains("is not signed") ? ", which is not signed" : "";
+        return file.Distrust.KeepAfter($"GPG check FAILED for {PackageId.Of(file.Id)}{why}", "dnf");
     }
 
     private ToolDialog Start() => new("dnf", _command[0], _command[1..]);

@@ -139,7 +139,8 @@ internal sealed class PatchTransitionTests : IDisposable
         "insmod: ERROR: could not insert module /x.ko: Invalid module format\nkpatch: failed to load module /x.ko\n",
         false,
         false,
-        "kpatch: insmod: ERROR: could not insert module /x.ko: Invalid module format; failed to load module /x.ko")]
+        "kpatch: Invalid module format: insmod: ERROR: could not insert module /x.ko: Invalid module format; "
+            + "failed to load module /x.ko")]
     [TestCase(
         1,
         "loading patch module: /x.ko\n",
@@ -147,7 +148,8 @@ internal sealed class PatchTransitionTests : IDisposable
             + "ERROR: could not insert module /x.ko: Device or resource busy\nkpatch: failed to load module /x.ko\n",
         false,
         false,
-        "kpatch: insmod: ERROR: could not insert module /x.ko: Device or resource busy; failed to load module /x.ko")]
+        "kpatch: Device or resource busy: insmod: ERROR: could not insert module /x.ko: Device or resource busy; "
+            + "failed to load module /x.ko")]
     [TestCase(
         1,
         "patch transition has stalled!\nwaiting (up to 60 seconds) for patch transition to complete...\n\n"
@@ -187,7 +189,7 @@ internal sealed class PatchTransitionTests : IDisposable
         "insmod: ERROR: could not insert module /x.ko: File exists\nkpatch: failed to load module /x.ko\n",
         false,
         false,
-        "kpatch: insmod: ERROR: could not insert module /x.ko: File exists; failed to load module /x.ko")]
+        "kpatch: File exists: insmod: ERROR: could not insert module /x.ko: File exists; failed to load module /x.ko")]
     // 0.9.2 signals the tasks itself, if the kernel has a file for that.
     [TestCase(
         1,
@@ -228,6 +230,11 @@ internal sealed class PatchTransitionTests : IDisposable
         Assert.That(
             (answer.Words.Length == 0, answer.Stalled, answer.Words.Shown), Is.EqualTo((accepted, stalled, words)));
     }
+
+    [Test]
+    public void only_the_error_number_of_the_kernel_is_in_the_reason() => Assert.That(
+        KpatchUtility.Check(new ToolAnswer(1, "", "insmod: hunter2: Invalid parameters")).Words,
+        Does.StartWith("kpatch: Invalid parameters: ").And.Not.Contain("hunter2"));
 
     [Test]
     public void a_long_error_is_cut() =>

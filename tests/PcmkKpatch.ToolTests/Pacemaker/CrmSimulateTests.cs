@@ -219,12 +219,12 @@ internal sealed partial class CrmSimulateTests
     {
         using (new Replacement("crm_simulate", script))
         {
-            Assert.That(
-                () => Ask(now => now.Drain("n1")),
-                Throws.TypeOf<ToolFailedException>().With.Message.EqualTo($"crm_simulate: {says}"));
-            Assert.That(
-                () => Ask(now => now.Loss("n1")),
-                Throws.TypeOf<ToolFailedException>().With.Message.EqualTo($"crm_simulate: {says}"));
+            ToolFailedException?[] failures =
+            [
+                Assert.Throws<ToolFailedException>(() => Ask(now => now.Drain("n1"))),
+                Assert.Throws<ToolFailedException>(() => Ask(now => now.Loss("n1"))),
+            ];
+            Assert.That(failures.Select(failure => failure!.Message.Shown), Is.All.EqualTo($"crm_simulate: {says}"));
         }
     }, "/usr");
 

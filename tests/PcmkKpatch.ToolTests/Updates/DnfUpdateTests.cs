@@ -103,7 +103,8 @@ internal sealed class DnfUpdateTests
             var prepared = Prepare();
 
             Assert.That(prepared.Changes.Select(change => change.Name), Is.EqualTo(["lib"]), prepared.Problem);
-            Assert.That(prepared.Skipped[0].ToString(), Does.StartWith("app 2-1").And.Contain("requires kernel-core"));
+            Assert.That(
+                prepared.Skipped[0].ToString().Shown, Does.StartWith("app 2-1").And.Contain("requires kernel-core"));
         });
 
     [Test]

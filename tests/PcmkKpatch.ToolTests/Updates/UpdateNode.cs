@@ -42,7 +42,7 @@ internal static class UpdateNode
     }
 
     public static string FindRefusal(bool isSecurityOnly = false) =>
-        Assert.Throws<UpdateRefusedException>(() => Offer(isSecurityOnly))!.Message;
+        Assert.Throws<UpdateRefusedException>(() => Offer(isSecurityOnly))!.Message.Shown!;
 
     public static PreparedUpdate Prepare(string kernel = Running, string? patch = null, Approval? approved = null) =>
         Prepare(

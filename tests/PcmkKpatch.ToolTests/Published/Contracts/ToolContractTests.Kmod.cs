@@ -11,7 +11,7 @@ internal sealed partial class ToolContractTests
     private static IEnumerable<TestCaseData> Insertions =>
     [
         Row("done", new(0), ""),
-        Row("refused by the kernel", new(1, "", $"{Busy}\n"), Busy),
+        Row("refused by the kernel", new(1, "", $"{Busy}\n"), $"insmod: Device or resource busy{Busy[6..]}"),
         Row("a library is missing", new(127, "", $"{NoLibrary}\n"), $"insmod: {NoLibrary}"),
     ];
 
