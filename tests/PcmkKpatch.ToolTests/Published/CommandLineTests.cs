@@ -252,7 +252,7 @@ internal sealed class CommandLineTests : IDisposable
         new JournalFile(_box.State("")).Write(Runs.InPhase(Phase.Drain));
         _box.Tool("systemctl", "rm /var/lib/pcmk-kpatch/run.journal");
         var token = Token.Halted("n1", "run-1", "boot", DateTimeOffset.UtcNow, "anna aborted the run", use).Text;
-        _box.Tool("cibadmin", $"echo '<nvpair id=\"t\" name=\"t\" value=\"{token}\"/>'");
+        _box.Tool("cibadmin", $"echo '<nvpair id=\"pcmk-kpatch-token\" name=\"t\" value=\"{token}\"/>'");
         var answer = _box.Verb("abort");
         Assert.That(
             (answer.ExitCode, answer.Output),
@@ -266,7 +266,7 @@ internal sealed class CommandLineTests : IDisposable
         Directory.CreateDirectory(_box.State(""));
         new JournalFile(_box.State("")).Write(Runs.InPhase(Phase.Release) with { TokenRelease = TokenRelease.Begun });
         _box.Tool("systemctl", "rm /var/lib/pcmk-kpatch/run.journal");
-        _box.Tool("cibadmin", "echo '<nvpair id=\"t\" name=\"t\" value=\"free\"/>'");
+        _box.Tool("cibadmin", "echo '<nvpair id=\"pcmk-kpatch-token\" name=\"t\" value=\"free\"/>'");
         AssertOneSentence(_box.Verb("abort"), "the rollout continues. To stop it: pcmk-kpatch hold --all$");
     }
 
