@@ -7,12 +7,16 @@ internal static class OwnReport
     /// Comes before a run changes its node. So the next node knows of the change, even if this one can publish nothing
     /// afterwards (law 12).
     /// </summary>
+    /// <param name="ports">The node.</param>
+    /// <param name="run">The run.</param>
+    /// <param name="replaced">The parked run that an undo takes over. It has no record yet.</param>
     /// <exception cref="ToolFailedException">The node must not be changed yet.</exception>
-    public static void AnnounceChange(NodePorts ports, Run run)
+    public static void AnnounceChange(NodePorts ports, Run run, params Run[] replaced)
     {
         if (FindChange(run) is not { } change || ports.Reports.ReadSent()?.Getting == change)
             return;
-        var report = Of(ports.Kernel.Read(), ports.Reports.ReadOwnRuns(), run) with { Getting = change };
+        List<Run> ended = [.. replaced, .. ports.Reports.ReadOwnRuns()];
+        var report = Of(ports.Kernel.Read(), ended, run) with { Getting = change };
         ports.Reports.Publish(report with { Due = KindOf(run.Work), Doing = new Activity.Running(run.Phase) });
     }
 

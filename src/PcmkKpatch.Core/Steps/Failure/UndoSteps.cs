@@ -81,7 +81,7 @@ internal sealed class UndoSteps(RunContext context) : PhaseSteps(context)
     // If the worker is killed before this is journalled, the node is parked again, and repeats all of it.
     private Outcome? LeaveCluster(Run parked, Run run)
     {
-        OwnReport.AnnounceChange(Ports, run);
+        OwnReport.AnnounceChange(Ports, run, parked);
         // If this run halts the rollout after all, that is a new failure.
         if (Ports.Updates.Read() is not { } request || request.Id != run.Update!.Id
             || !Ports.Updates.Swap(request, request with { Failure = null }))
