@@ -56,8 +56,10 @@ public sealed record RolloutEstimate(TimeSpan OfOne, TimeSpan OfAll, EstimateSou
     private static TimeSpan TimeOf(DrainRecord drain) =>
         (drain.DrainTime ?? TimeSpan.Zero) + (drain.ReturnTime ?? TimeSpan.Zero);
 
-    // The last good run of this kind, without the times that the parameters set: they may have changed since.
-    private static TimeSpan? FindTime(IEnumerable<RunSummary> runs, Policy policy, Work next)
+    /// <summary>
+    /// The last good run of this kind, without the times that the parameters set: they may have changed since.
+    /// </summary>
+    internal static TimeSpan? FindTime(IEnumerable<RunSummary> runs, Policy policy, Work next)
     {
         string[] waits = [Phase.Soak.Word(), Phase.Trial.Word(), Phase.Pause.Word()];
         if (runs.FirstOrDefault(run => run.IsGood && run.IsLike(next)) is not { } last)

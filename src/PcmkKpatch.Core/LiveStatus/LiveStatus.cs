@@ -76,9 +76,10 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
     /// <param name="trialEnd">Until when a node waits for a trial between two runs, or null.</param>
     /// <param name="update">The requested update, or null.</param>
     /// <param name="countdown">The wait in which the run with the token is, or null.</param>
+    /// <param name="work">What the runs do. Null for a live patch.</param>
     public static CompletionEstimate? Of(
         ClusterView view, Token? token, IReadOnlyList<NodeHistory> histories, Policy policy, DateTimeOffset now,
-        DateTimeOffset? trialEnd = null, UpdateRequest? update = null, Countdown? countdown = null)
+        DateTimeOffset? trialEnd = null, UpdateRequest? update = null, Countdown? countdown = null, Work? work = null)
     {
         var isBetweenRuns = token is { State: TokenState.Free } && trialEnd is not null;
         if (token is null || !(isBetweenRuns || token is { State: TokenState.Held, IsRehearsal: false }))
@@ -86,7 +87,8 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
         var nodes = view.Nodes.Where(node => node.IsMember && (node.Name == token.Node || node.State.Length > 0))
             .ToList();
         var open = nodes.Count(node => node.Name == token.Node || NodeState.Parse(node.State).IsDue != false);
-        var times = histories.Select(TimeOfLastRun).OfType<TimeSpan>().Order().ToList();
+        var times = histories.Select(history => RolloutEstimate.FindTime(history.Runs, policy, work ?? Work.None))
+            .OfType<TimeSpan>().Order().ToList();
         if (times.Count == 0 || open == 0)
             return new CompletionEstimate(nodes.Count - open, nodes.Count, null);
         var perNode = times[times.Count / 2] + policy.Soak + policy.Pause;
@@ -140,16 +142,6 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
         (countdown?.TimeLeft(now) ?? TimeSpan.Zero)
         + (state.RunPhase < Phase.Soak ? policy.Soak : TimeSpan.Zero)
         + (state.RunPhase < Phase.Pause ? policy.Pause : TimeSpan.Zero);
-
-    // Without the soak and the pause, because the parameters may have changed since. The trials are added to that.
-    private static TimeSpan? TimeOfLastRun(NodeHistory history)
-    {
-        if (history.Runs.FirstOrDefault(run => run.IsGood) is not { } last)
-            return null;
-        var waits = last.Phases
-            .Where(phase => EnumText.Parse<Phase>(phase.Name) is Phase.Trial or Phase.Soak or Phase.Pause);
-        return waits.Aggregate(last.Took, (time, wait) => time - wait.Took);
-    }
 }
 
 /// <summary>

@@ -70,6 +70,9 @@ public sealed class Work(params Change[] changes)
     /// <summary>Only loads that patch. No work if it is null.</summary>
     public static Work Of(PatchModule? patch) => None.WithPatch(patch);
 
+    /// <summary>Only for an estimate of its time.</summary>
+    public static Work OfAnyReboot => new(new BootKernel("", ""));
+
     /// <summary>What the request asks of a node.</summary>
     /// <param name="request">The request.</param>
     /// <param name="running">The release of its kernel.</param>

@@ -28,6 +28,13 @@ public sealed class LiveStatusTests
     }
 
     [Test]
+    public void a_live_patch_does_not_tell_how_long_a_reboot_takes() => Assert.That(
+        CompletionEstimate.Of(
+            Cluster(("a", "drain")), Token.Held("a", "r", "b", s_now), [History(60)], Waits(), s_now,
+            work: Work.OfAnyReboot)!.Left,
+        Is.Null);
+
+    [Test]
     public void only_nodes_with_a_known_result_count_as_done()
     {
         var view = Cluster(("a", "drain"), ("b", "patched"), ("failed", "stalled: a task"), ("standby", ""));

@@ -150,7 +150,9 @@ public sealed partial class Adviser
             return [new Step.Resume("no node loads the quarantined patch again, so let the rollout continue")];
         var isOpen = update is not null
             && (run is null ? failure.Suspect is Suspect.Packages or Suspect.Hook : update.Id == run.Update);
-        var mayUndo = run is { IsUndo: false } && (isOpen ? !update!.AsksForHook : run.Updated > 0);
+        var mayUndo = isOpen
+            ? update is { IsUndo: false, AsksForHook: false } && (run is not null || update.Done.Count > 0)
+            : run is { IsUndo: false, Updated: > 0 };
         if (mayUndo && verdict is Verdict.Unhealthy or Verdict.TrialFailed)
             return [s_undo];
         // With "resume" alone, a node would be drained for the same again.

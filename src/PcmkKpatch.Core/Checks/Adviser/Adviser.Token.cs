@@ -107,10 +107,12 @@ public sealed partial class Adviser
         var failed = undo.Failure?.Node ?? token.Node;
         if (ListStepsToComplete(View) is [_, ..] steps)
             return new($"{failed} has failed, and the undo waits until the cluster is complete", steps);
+        var waiting = new Advice($"{failed} has failed, and the nodes get ready for the undo");
         if (parked?.Text.StartsWith(NodeState.NoUndo, StringComparison.Ordinal) != true)
-            return new($"{failed} has failed, and the nodes get ready for the undo");
-        return (token.Node == View.LocalNode ? AboutRequiredAction() : null)
-            ?? new($"{token.Node} is parked: {WhyOf(parked)}", new Step.AskOn(token.Node));
+            return waiting;
+        return token.Node == View.LocalNode
+            ? AboutRequiredAction() ?? waiting
+            : new($"{token.Node} is parked: {WhyOf(parked)}", new Step.AskOn(token.Node));
     }
 
     private Advice AboutRun(Token token, NodeView holder)
@@ -119,7 +121,8 @@ public sealed partial class Adviser
         var isHere = node == View.LocalNode;
         if (isHere && AboutRequiredAction() is { } advice)
             return advice;
-        if (state.IsRunBlocked)
+        // This node's own file is newer than what it has published.
+        if (state.IsRunBlocked && !isHere)
             return new($"{node}: {WhyOf(state)}", new Step.AskOn(node));
         if (_seen.Outage.Unknown is { } unknown)
         {

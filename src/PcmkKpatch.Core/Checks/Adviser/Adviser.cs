@@ -23,9 +23,9 @@ public sealed partial class Adviser
     // What a run does to its node.
     private string Done => _seen.Update switch
     {
-        null or { IsRefused: true } => Token?.Use == TokenUse.Update ? "updated" : "patched",
-        { IsUndo: true } => "restored",
-        _ => "updated",
+        { IsRefused: false } update => update.IsUndo ? "restored" : "updated",
+        _ when Token is { Use: TokenUse.Update } => "updated",
+        _ => _seen.IsRebootRun ? "rebooted" : "patched",
     };
 
     public static Advice Advise(Situation seen) => new Adviser(seen).Explain();

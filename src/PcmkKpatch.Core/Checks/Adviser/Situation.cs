@@ -83,6 +83,13 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
     /// <summary>The agent's parameters. A run's standby stops the agent, so they come from the cluster first.</summary>
     public Policy Policy => Configured ?? Wanted ?? Parameters.Defaults;
 
+    /// <summary>The kind of work that the runs of this rollout do.</summary>
+    public Work Work => Update switch
+    {
+        { IsAgreed: true } update => Work.Of(update, running: ""),
+        _ => IsRebootRun ? Work.OfAnyReboot : Work.None,
+    };
+
     /// <summary>The token was taken longer ago than any run takes.</summary>
     public bool TokenIsOld => Token is { } token && Policy.IsOverdue(token, Now);
 
@@ -100,6 +107,10 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
         && !Blame.IsOfOtherNode(id) && !(Quarantines.Count > 0 && id == Catalogue.PatchQuarantined.Id)
         ? action
         : null;
+
+    /// <summary>The run that has the token reboots its node.</summary>
+    internal bool IsRebootRun => Token is { State: TokenState.Held } token
+        && (token.IsReboot || Reports.Of(token.Node)?.Due == DueKinds.Reboot);
 
     internal bool AreQuarantinesAcknowledged => Quarantine.AreAcknowledged(Quarantines, Resumed);
 

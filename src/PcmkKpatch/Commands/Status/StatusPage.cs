@@ -43,7 +43,8 @@ internal sealed class StatusPage(Situation query, StatusReport report)
         var holder = query.View.Node(Token?.Node ?? "");
         var countdown = holder is null ? null : query.Reports.FindCountdown(holder);
         var estimate = CompletionEstimate.Of(
-            query.View, Token, query.Histories, query.Policy, query.Now, query.TrialEnd, query.Update, countdown);
+            query.View, Token, query.Histories, query.Policy, query.Now, query.TrialEnd, query.Update, countdown,
+            query.Work);
         if (estimate is { Nodes: > 0 })
         {
             var share = (double)estimate.Done / estimate.Nodes;
