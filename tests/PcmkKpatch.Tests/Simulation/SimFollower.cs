@@ -39,6 +39,7 @@ internal static class SimStatus
             InOurStandby = [.. cib.Stored.InOurStandby],
             Quarantines = [.. cib.Quarantines],
             Halts = [.. ports.Halts.ReadPublished().Values],
+            ReportTexts = ports.Reports.ReadAll(),
             Resumed = cib.Configuration.Resumed,
         };
         return new OutageQuery(ports.Forecast, () => view, _ => view.IsDcIdle).AddTo(seen);

@@ -76,6 +76,15 @@ public sealed class FollowedAdviceTests
     }
 
     [Test]
+    public void a_reboot_is_not_called_a_patch()
+    {
+        var story = Story.WithNewKernel();
+        story.UntilPhase(story.A, Phase.Drain).World.Run(TimeSpan.FromMilliseconds(300));
+
+        Assert.That(AdviceOn(story, story.B).Summary, Does.StartWith($"{story.A} is being rebooted"));
+    }
+
+    [Test]
     public void a_command_that_is_refused_is_caught() => Caught(new Step.Resume(), "is refused");
 
     [Test]

@@ -21,9 +21,7 @@ internal static class RandomWorld
         world.Nodes.ForEach(node => node.HealthCheckFailure = null);
         Chaos.Stop(world);
         Ending.Require(world);
-        world.Nodes.ForEach(world.Admin.StandbyOff);
-        world.Nodes.ForEach(world.Admin.TransientStandbyOff);
-        Ending.RequirePatchedWithHelp(world);
+        AdviceIsEnough.Require(world, random.NodeOf(world));
         return world;
     }
 
