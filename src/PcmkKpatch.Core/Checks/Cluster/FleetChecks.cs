@@ -28,11 +28,12 @@ public static class FleetChecks
     /// <param name="request">The update that the run would install, or null.</param>
     public static IEnumerable<Issue> CheckReports(NodeReports reports, UpdateRequest? request)
     {
-        var open = reports.View.FindOthersInService().Where(node => request?.IsOpenOn(node.Name) == true);
+        var open = reports.View.FindOthersInService().Where(node => request?.IsOpenOn(node.Name) == true)
+            .ToList();
         var silent = reports.Missing.Union(open.Where(reports.View.HasLostAttributesOf).Select(node => node.Name));
         foreach (var node in silent)
             yield return Catalogue.FleetSilent.With(node);
-        if (open.Any(node => reports.Of(node.Name) is { Due: DueKinds.None }))
+        if (open.Exists(node => reports.Of(node.Name) is { Due: DueKinds.None }))
             yield return Catalogue.UpdatePreparing.With();
     }
 

@@ -1,5 +1,4 @@
 using NUnit.Framework;
-using PcmkKpatch.Tests.Simulation;
 using PcmkKpatch.Tests.Simulation.Laws;
 
 namespace PcmkKpatch.Tests.Suites;
