@@ -366,7 +366,7 @@ internal sealed class SimAdmin(World world)
             return;
         if (partition.Cib.Stored.Token is { State: not TokenState.Free } token)
             world.Laws.TokenTakenAway(token);
-        world.Cluster.WriteToken(partition, to.Text);
+        world.Cluster.WriteToken(partition, to.Text, to.Failure?.ToText(to.Run));
     }
 
     private void SetPermanent(SimNode node, string? value)

@@ -10,10 +10,10 @@ internal static class SimStatus
     {
         if (!node.PoweredOn)
             return null;
-        var journal = new JournalEntry(node.Disk.Journal, node.Disk.Damaged ? "damaged" : null);
-        var here = new LocalState(journal, node.Worker.Runs, Stuck: null, node.Runtime.Action)
+        var journal = new JournalEntry(world.Blur.Of(node.Disk.Journal), node.Disk.Damaged ? "damaged" : null);
+        var here = new LocalState(journal, node.Worker.Runs, Stuck: null, world.Blur.Of(node.Runtime.Action))
         {
-            LastRun = node.Disk.Last,
+            LastRun = world.Blur.Of(node.Disk.Last),
         };
         var now = world.MomentOn(node).Wall;
         if (node.Partition is not null)
@@ -27,15 +27,15 @@ internal static class SimStatus
         var ports = new SimPorts(world, node) { IsReliable = true }.All;
         var (view, cib) = (world.Cluster.ViewOf(node), world.Cluster.CibOf(node));
         var progress = node.Partition!.Members.Where(member => member.Progress.Length > 0)
-            .ToDictionary(member => member.Name, member => member.Progress);
-        var seen = new Situation(view.WithStates(progress), cib.Stored.Token, now)
+            .ToDictionary(member => member.Name, member => world.Blur.OfState(member.Progress));
+        var seen = new Situation(view.WithStates(progress), world.Blur.Of(cib.Stored.Token), now)
         {
             Here = here,
             Configured = world.Policy,
             Wanted = node.Wanted,
             Rehearsal = cib.ParsedRequest,
             Update = cib.ParsedUpdate,
-            Histories = [.. cib.Configuration.Histories.Values.Select(history => history.Parsed)],
+            Histories = [.. cib.Configuration.Histories.Values.Select(history => world.Blur.Of(history.Parsed))],
             InOurStandby = [.. cib.Stored.InOurStandby],
             Quarantines = [.. cib.Quarantines],
             Halts = [.. ports.Halts.ReadPublished().Values],

@@ -32,6 +32,9 @@ internal sealed record WorldOptions
     /// <summary>How many of the last events are shown if a law is violated.</summary>
     public int TraceKept { get; init; } = 200;
 
+    /// <inheritdoc cref="Blur"/>
+    public bool BlursWords { get; init; }
+
     /// <summary>Only the machines are simulated, without laws. They are named n1, n2 …, as in a CIB file.</summary>
     public bool IsClusterInFile { get; init; }
 
@@ -55,6 +58,7 @@ internal sealed class World
     {
         Options = options;
         Faults = options.Faults;
+        Blur = new Blur(options.BlursWords);
         Policy = options.Policy;
         Trace = new Trace(options.TraceKept);
         Laws = new LawBook(this);
@@ -73,6 +77,8 @@ internal sealed class World
     public WorldOptions Options { get; }
 
     public IFaults Faults { get; set; }
+
+    public Blur Blur { get; }
 
     public LawBook Laws { get; }
 

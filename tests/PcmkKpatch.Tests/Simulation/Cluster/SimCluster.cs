@@ -315,7 +315,7 @@ internal sealed partial class SimCluster
     private static Dictionary<string, string> AttributesOf(SimNode node) => new()
     {
         [SimForecast.Score] = node.Running.ContainsKey("db") ? "10" : "",
-        [AttributeNames.State] = node.StateAttribute ?? "",
+        [AttributeNames.State] = node.ShownState,
         [AttributeNames.Kernel] = node.PatchAttribute is null ? "" : node.Kernel.Running,
         [AttributeNames.NextKernel] = node.PatchAttribute is null ? "" : node.Disk.Boot.NextKernel,
         [AttributeNames.Reboot] = node.RebootText ?? "",

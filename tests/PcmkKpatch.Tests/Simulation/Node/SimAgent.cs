@@ -84,7 +84,7 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
     /// <summary>The probe that the worker asks for. The cluster stops the agent again at once.</summary>
     public void ProbeIfParked() => WasDegraded |= Cycle.IsParked;
 
-    StoredCib IAgentNode.ReadCib() => node.StoredCib;
+    StoredCib IAgentNode.ReadCib() => world.Blur.Of(node.StoredCib, node);
 
     KernelView IAgentNode.ReadKernel() => node.Kernel.View();
 
@@ -124,7 +124,7 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
 
     string? IAgentNode.FindStuckWorker() => IsWorkerStuck ? "the worker hangs" : null;
 
-    RequiredAction? IAgentNode.ReadRequiredAction() => node.Runtime.Action;
+    RequiredAction? IAgentNode.ReadRequiredAction() => world.Blur.Of(node.Runtime.Action);
 
     void IAgentNode.ClearRequiredAction() => node.Runtime.Action = null;
 

@@ -190,6 +190,8 @@ internal sealed partial class SimNode
     /// <summary>The node attribute with the published state. It is lost when the cluster software stops.</summary>
     public string? StateAttribute { get; set; }
 
+    public string ShownState => _world.Blur.OfState(StateAttribute ?? "");
+
     public string SinceAttribute { get; set; } = "";
 
     /// <summary>The private attribute with its question or answer in a trial under load.</summary>

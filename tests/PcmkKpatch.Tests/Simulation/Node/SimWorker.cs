@@ -150,7 +150,7 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
 
     void IWorkerProcess.NoteShutdown() => new RolloutWorker(Ports, () => Now).NoteShutdown();
 
-    StoredCib IWorkerProcess.ReadCib() => node.StoredCib;
+    StoredCib IWorkerProcess.ReadCib() => world.Blur.Of(node.StoredCib, node);
 
     void IWorkerProcess.RequestProbe() => node.Agent.ProbeIfParked();
 

@@ -83,7 +83,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
     void ICluster.BumpCibVersion() => Call("Cluster.BumpCibVersion", () => world.Cluster.BumpCibVersion(node));
 
     Token? ITokenStore.Read() =>
-        Call("Token.Read", () => world.Cluster.CibOf(node) is { Token: not null } cib ? cib.ParsedToken : null);
+        Call("Token.Read", () => world.Blur.Of(world.Cluster.CibOf(node).Stored.Token, node));
 
     bool ITokenStore.Swap(Token? from, Token? to) => Call("Token.Swap", () => world.Cluster.SwapToken(node, from, to));
 

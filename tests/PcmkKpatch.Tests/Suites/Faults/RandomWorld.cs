@@ -9,10 +9,10 @@ namespace PcmkKpatch.Tests.Suites;
 internal static class RandomWorld
 {
     /// <summary>Plays the world to its end. Throws <see cref="LawViolatedException"/>.</summary>
-    public static World Play(int seed, int traceKept = 200)
+    public static World Play(int seed, int traceKept = 200, bool blursWords = false)
     {
         var random = new Random(seed);
-        var world = Draw(seed, random, traceKept);
+        var world = Draw(seed, random, traceKept, blursWords);
         var bad = DrawBadChange(world, new Random(seed * 31));
         // No law may be violated while faults happen.
         world.Run(random.Seconds(5, HasDefaults(seed) ? 1200 : 120));
@@ -29,7 +29,7 @@ internal static class RandomWorld
     // less time.
     private static bool HasDefaults(int seed) => int.IsEvenInteger(seed);
 
-    private static World Draw(int seed, Random random, int traceKept)
+    private static World Draw(int seed, Random random, int traceKept, bool blursWords)
     {
         // A second source, so that new properties do not change the old ones. Its seed is drawn, because Random begins
         // with related numbers if two seeds are close to each other.
@@ -42,6 +42,7 @@ internal static class RandomWorld
             OldPatchesStay = more.Next(3) == 0,
             Nodes = random.Next(1000) switch { 0 => 32, < 400 => 3, < 800 => 2, _ => 5 },
             TraceKept = traceKept,
+            BlursWords = blursWords,
             StandbyLag = random.Next(3) == 0 ? random.Seconds(0.001, 3) : TimeSpan.Zero,
             Policy = DrawPolicy(seed, random, more) with { Gates = shared ? "dlm.drain=warn" : "" },
             Faults = new Chaos(random, shared),

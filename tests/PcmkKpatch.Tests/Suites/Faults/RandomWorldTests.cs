@@ -49,6 +49,20 @@ public sealed class RandomWorldTests
         Assert.That(expected.Except(count.Marks), Is.Empty, "these never occurred");
     }
 
+    // The faults are drawn at each call of a port. So a single other step would change all that follows.
+    [Test]
+    public void no_step_and_no_advice_depends_on_the_words_of_a_reason()
+    {
+        static string Summarize(World world) =>
+            $"{world.Now} {world.PortCalls} {string.Join(", ", world.Laws.Marks.OrderBy(mark => mark.Key))}";
+        var seeds = Enumerable.Range(1, (int)(Setting("PCMK_KPATCH_WORLDS") / 10 ?? Worlds / 10));
+
+        var different = seeds.Where(
+            seed => Summarize(RandomWorld.Play(seed)) != Summarize(RandomWorld.Play(seed, blursWords: true)));
+
+        Assert.That(different, Is.Empty);
+    }
+
     [Test]
     [Explicit("make soak"), Category("Tool")]
     public void soak()
