@@ -143,7 +143,7 @@ public sealed class FailureTests
         story.UntilEnded();
 
         story.ExpectEnd(Verdict.NodeDown, TokenState.Halted);
-        Assert.That(story.Token.Reason, Does.StartWith("nodea crashed in phase parked"));
+        Assert.That(story.Token.Reason, Does.StartWith("nodea crashed while it was parked"));
         Assert.That(story.InOurStandby(story.A), Is.False);
     }
 

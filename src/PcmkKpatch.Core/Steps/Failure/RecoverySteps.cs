@@ -77,7 +77,7 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
     {
         // The new kernel itself may be the cause, and it has started again.
         if (run is { Verdict: Verdict.Unhealthy, Work.Kernel: { } release } && Ports.Kernel.Read().Release == release)
-            return ParkWithSameKernel(run with { Reason = $"{run.Reason}; rebooted, but it started {release} again" });
+            return ParkWithSameKernel(run);
         return ReturnToService(run with { Reason = $"{run.Reason}; rebooted without the patch" });
     }
 
@@ -85,6 +85,7 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
     private Outcome EndInterruptedRun(Run run, BootCause cause, PatchProbation? quarantined)
     {
         var reason = DescribeInterruption(run, cause, quarantined);
+        var running = run.Work.IsRebootRequested ? Ports.Kernel.Read().Release : null;
         if (run is { Phase: Phase.Gate } or { Phase: Phase.Trial, Trial.IsDrained: false })
             return Fail(run, Verdict.Refused, reason);
         // It may have released the token right before.
@@ -104,30 +105,32 @@ internal sealed class RecoverySteps(RunContext context) : PhaseSteps(context)
             Ports.Host.ClearAbort();
         // If no patch can be the cause, it may be the new kernel, which has started again.
         var isParked = cause == BootCause.Crash && quarantined is null && run.Phase.IsOutOfService()
-            && run.Work.IsRebootRequested && Ports.Kernel.Read().Release == run.Work.Kernel;
+            && running is not null && running == run.Work.Kernel;
         run = run with { Verdict = verdict, Reason = reason };
-        return isParked ? ParkWithSameKernel(run) : ReturnToService(run);
+        return isParked
+            ? ParkWithSameKernel(run)
+            : ReturnToService(run with { Reason = reason + (running is null ? "" : $". It runs {running} again") });
     }
 
     // An update need not bring a kernel. Then there is no former one.
-    private static Outcome ParkWithSameKernel(Run run) =>
-        LeaveParked(run with { StartsSameKernel = run.Work.ChangesKernel });
+    private static Outcome ParkWithSameKernel(Run run) => LeaveParked(run with
+    {
+        Reason = run.Reason + (run.Work.ChangesKernel ? $"; rebooted, but it started {run.Work.Kernel} again" : ""),
+        StartsSameKernel = run.Work.ChangesKernel,
+    });
 
-    private string DescribeInterruption(Run run, BootCause cause, PatchProbation? quarantined)
+    private static string DescribeInterruption(Run run, BootCause cause, PatchProbation? quarantined)
     {
         var what = cause == BootCause.Orderly ? "was rebooted" : "crashed";
-        var reason = $"{run.Node} {what} in phase {run.Phase.Word()}";
+        var when = run.Phase is Phase.Soak or Phase.Pause ? "in its" : "while it was";
+        var reason = $"{run.Node} {what} {when} {run.Phase.InWords()}";
         if (quarantined is not null)
-            reason += $" soon after the load of {quarantined.Patch}, so that patch is quarantined";
+            reason += $", soon after the load of {quarantined.Patch}, so that patch is quarantined";
         // An older node takes the first word for the node that has failed.
         if (run.FailedInTrial is not null)
             return $"{run.Reason}; then {reason}";
         // What a successful run has reported is not true any more.
-        if (run.Reason.Length > 0 && !run.Verdict.IsSuccess())
-            reason += $" ({run.Reason})";
-        return run.Work.IsRebootRequested
-            ? $"{reason}. {run.Node} runs {Ports.Kernel.Read().Release} again"
-            : reason;
+        return run.Reason.Length > 0 && !run.Verdict.IsSuccess() ? $"{reason} ({run.Reason})" : reason;
     }
 
     /// <summary>

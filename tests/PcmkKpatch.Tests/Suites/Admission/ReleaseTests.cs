@@ -35,7 +35,7 @@ public sealed class ReleaseTests
             Assert.That(story.A.PoweredOn, "it came back");
             Assert.That(
                 story.A.Disk.Last, Has.Property("Id").EqualTo(run).And.Property("Verdict").EqualTo(Verdict.TakenAway));
-            Assert.That(story.A.Disk.Last?.Reason, Does.Contain($"in phase {phase.Word()}"));
+            Assert.That(story.A.Disk.Last?.Reason, Does.Match($"(in its|while it was) {phase.InWords()}"));
             Assert.That(story.Token.ReleasedBy, Is.EqualTo("anna"), "the run must not change the token any more");
             Assert.That(story.InOurStandby(story.A), Is.False);
         }

@@ -240,7 +240,7 @@ public sealed class PersistTests
         if (wasLoaded)
         {
             story.Until(() => node.Disk.Last is not null, "the run ends");
-            Assert.That(node.Disk.Last!.Reason, Does.Contain($"was rebooted in phase {phase.Word()}"));
+            Assert.That(node.Disk.Last!.Reason, Does.Match($"was rebooted [a-z ]+ {phase.InWords()}"));
             Assert.That(story.Token.State, Is.EqualTo(TokenState.Halted));
             story.World.Admin.Resume();
         }

@@ -159,7 +159,7 @@ public sealed class DefaultKernelTests
         story.A.Reboot();
         story.UntilFirstRunEnded();
 
-        Assert.That(story.A.Disk.Last!.Reason, Does.Contain("was rebooted in phase pause"));
+        Assert.That(story.A.Disk.Last!.Reason, Does.Contain("was rebooted in its pause"));
         Assert.That(story.A.Disk.Quarantined, Is.Empty);
         Assert.That(story.A.Kernel.Running, Is.EqualTo(SimKernel.Release));
     }

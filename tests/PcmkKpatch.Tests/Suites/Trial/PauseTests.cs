@@ -151,7 +151,7 @@ public sealed class PauseTests
         using (Assert.EnterMultipleScope())
         {
             story.ExpectEnd(Verdict.NodeDown, TokenState.Halted);
-            Assert.That(story.A.Disk.Last?.Reason, Does.Contain("in phase pause"));
+            Assert.That(story.A.Disk.Last?.Reason, Does.Contain("in its pause"));
             Assert.That(story.A.Disk.Quarantined, Has.Count.EqualTo(1));
         }
     }

@@ -19,7 +19,11 @@ public sealed class StatusPageTests
 
     private static readonly UpdateRequest s_update = new UpdateRequest
     {
-        Id = "u1", Kernel = Kernel, Nodes = ["node1", "node2", "node3"], By = "anna", Since = s_now.AddHours(-1),
+        Id = "u1",
+        Kernel = Kernel,
+        Nodes = ["node1", "node2", "node3"],
+        By = "anna",
+        Since = s_now.AddHours(-1),
     }.WithReady("node1").WithReady("node2").WithReady("node3");
 
     private static readonly Dictionary<string, Func<Situation>> s_cases = new()
@@ -110,7 +114,7 @@ public sealed class StatusPageTests
 
     private static Situation Quarantined()
     {
-        var reason = $"node2 crashed in phase soak soon after the load of {New}, so that patch is quarantined";
+        var reason = $"node2 crashed in its soak, soon after the load of {New}, so that patch is quarantined";
         var token = Token.Halted("node2", "04caa798404e", "b", s_since, reason);
         return WithQuarantine(Of(token, Nodes(3, _ => (Old, WaitingFor(token))), Ended("node2", Verdict.NodeDown)));
     }
@@ -130,7 +134,9 @@ public sealed class StatusPageTests
             Update = s_update.WithDone("node3"),
             ReportTexts = new Dictionary<string, string>
             {
-                ["node1"] = Report(null), ["node2"] = Report(null), ["node3"] = Report("u1"),
+                ["node1"] = Report(null),
+                ["node2"] = Report(null),
+                ["node3"] = Report("u1"),
             },
         };
     }
@@ -139,7 +145,9 @@ public sealed class StatusPageTests
     {
         var need = new RebootNeed(RebootAnswer.Reboot, "the severities of its open CVEs are unknown")
         {
-            Open = 14, Cves = ["CVE-2026-1", "CVE-2026-2"], Advice = RebootAdvice.RateCves,
+            Open = 14,
+            Cves = ["CVE-2026-1", "CVE-2026-2"],
+            Advice = RebootAdvice.RateCves,
         };
         NodeView Publish(NodeView node)
         {

@@ -163,7 +163,7 @@ def test_a_node_that_loses_power_in_the_load_is_fenced_and_halts_the_rollout(rol
     assert observer.violations == []
     assert {f["target"] for f in lab.fences()[fences:]} == {f"node{victim}"}, "no other node was fenced"
     status = rollout.status(victim)
-    assert "crashed in phase load" in status["token"]["why"]
+    assert "crashed while it was loading" in status["token"]["why"]
     assert status["quarantined"] == [rollout.module.name]
     assert not rollout.patched(victim) and rollout.in_standby() == []
     # kpatch.service does not load it at boot either.
