@@ -53,6 +53,11 @@ public static partial class Catalogue
     /// <summary>True if this version knows the issue, and you must fix something.</summary>
     public static bool IsProblem(string id) => ById.TryGetValue(id, out var kind) && !kind.IsNormal;
 
+    /// <summary>A node with that issue only waits for what the token or a quarantine says already.</summary>
+    public static bool IsOfOtherNode(string? id) => ((IssueKind[])
+        [TokenParked, TokenHalted, TokenOverdue, TokenReboot, TokenUpdate, PatchQuarantinedElsewhere, PatchRejected])
+        .Any(kind => kind.Id == id);
+
     /// <summary>That id says that a patch is quarantined.</summary>
     public static bool IsOfQuarantine(string id) =>
         id == PatchQuarantined.Id || id == PatchQuarantinedElsewhere.Id || id == PatchRejected.Id;

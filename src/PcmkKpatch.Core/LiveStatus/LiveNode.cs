@@ -31,7 +31,7 @@ public sealed record LiveNode(string Name, bool IsHere, string Cluster, string P
     {
         var published = NodeState.Parse(NodeState.ToShow(node) ?? Unknown);
         var text = NodeReports.Trim(published.Text);
-        var isOnlyWaiting = Blame.IsOnlyWaiting(published)
+        var isOnlyWaiting = Catalogue.IsOfOtherNode(published.Cause)
             || published.Cause.StartsWith("token.", StringComparison.Ordinal);
         var (state, tone) = published switch
         {

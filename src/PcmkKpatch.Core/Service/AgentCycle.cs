@@ -98,7 +98,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
         if (needsWorker && TryStartWorker() is { } failure)
             return failure;
         // Only the node that has the problem shows it in "pcs status". Those that wait for it are healthy.
-        var hasOwnProblem = node.ReadRequiredAction() is { } action && !Blame.IsOfOtherNode(action.IssueId);
+        var hasOwnProblem = node.ReadRequiredAction() is { } action && !Catalogue.IsOfOtherNode(action.IssueId);
         if (hasOwnProblem || cib.Token?.FailedNode == node.Host.Node)
             return YouMustAct;
         if (!isProbe)

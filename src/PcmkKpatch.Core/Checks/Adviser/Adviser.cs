@@ -311,7 +311,7 @@ public sealed partial class Adviser
     {
         var (name, state) = (node.Name, NodeState.Parse(node.State));
         var isInCib = IsOfQuarantine(state) && _seen.Quarantines.Count > 0;
-        if (!state.ActionRequired || Blame.IsOnlyWaiting(state) || isInCib)
+        if (!state.ActionRequired || Catalogue.IsOfOtherNode(state.Cause) || isInCib)
             return null;
         var why = WhyOf(state);
         var byHand = $"hold the rollout, and patch {name} by hand: {Catalogue.HowToPatchByHand}";

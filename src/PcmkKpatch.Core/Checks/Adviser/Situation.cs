@@ -104,7 +104,7 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
     /// knows better what to do now.
     /// </summary>
     internal RequiredAction? RequiredAction => Here.ActionRequired is { IssueId: var id } action
-        && !Blame.IsOfOtherNode(id) && !(Quarantines.Count > 0 && id == Catalogue.PatchQuarantined.Id)
+        && !Catalogue.IsOfOtherNode(id) && !(Quarantines.Count > 0 && id == Catalogue.PatchQuarantined.Id)
         ? action
         : null;
 
