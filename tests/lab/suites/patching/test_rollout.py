@@ -172,6 +172,7 @@ def test_a_node_that_loses_power_in_the_load_is_fenced_and_halts_the_rollout(rol
 
     for index in rollout.nodes:
         lab.kernel_reset(index)
+    lab.wait_until("its agent is degraded", lambda: rollout.monitor_result(victim) == 190, 60)
     rollout.resume()
     others = [i for i in rollout.nodes if i != victim]
     lab.wait_until("the node refuses the patch that crashed it", lambda: "(patch.quarantined)" in rollout.journal(victim), 60)
@@ -179,7 +180,8 @@ def test_a_node_that_loses_power_in_the_load_is_fenced_and_halts_the_rollout(rol
         lab.wait_until("the other nodes refuse it, too", lambda: "(patch.quarantined-elsewhere)" in rollout.journal(other), 60)
         assert rollout.insertions(other) == 0
     assert not rollout.patched(victim) and rollout.insertions(victim) == 1
-    assert rollout.monitor_result(victim) == 190
+    lab.wait_until("the quarantine needs no action", lambda: rollout.monitor_result(victim) == 0, 60)
+    assert rollout.status(victim)["what_to_do"] is None
     lab.on(victim, ["pcmk-kpatch", "quarantine", "--clear"])
     rollout.wait_done()
 
