@@ -59,7 +59,7 @@ internal sealed partial class WatchTests : IDisposable
             answer.Output,
             Does.Match("n3: .*\n(?s:.*)Z Rollout: halted by n2: \\?\\[2J\n")
                 .And.Match("Z To do: .*pcmk-kpatch resume\n")
-                .And.Match(@"Z Since: \S+Z \(run "));
+                .And.Match(@"Z Since: \S+ \S+ UTC\n"));
         Assert.That(answer.Output, Does.Not.Contain("\e"));
     }
 
