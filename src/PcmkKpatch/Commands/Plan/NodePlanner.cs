@@ -59,11 +59,11 @@ internal sealed class NodePlanner(
         return findings;
     }
 
-    /// <summary>If attrd does not answer, the nodes have none.</summary>
+    /// <summary>If attrd does not answer, the nodes have none. The histories are among the properties.</summary>
     public NodeReports Reports => field ??= new(
         view,
         NodeAttributes.ReadPrivate(AttributeNames.Report),
-        () => Fact.Try(ports.Trials.ReadHistories).OrNull() ?? []);
+        () => [.. (config.OrNull()?.Properties.Values ?? []).Select(NodeHistory.Parse).OfType<NodeHistory>()]);
 
     /// <summary>What the node runs, and what is due there. This asks no check.</summary>
     public NodePlan Describe(NodeView node)
