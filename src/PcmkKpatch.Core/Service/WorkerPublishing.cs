@@ -47,6 +47,7 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
     /// <summary>Other nodes wait until this one has published something. In a run, they show its progress.</summary>
     public void PublishFailure(ToolFailedException failure, bool isReported) => Try(() =>
     {
+        _report.ForgetRuns();
         if (ports.Journal.Read().Run is { Phase: not Phase.Acquire } run)
         {
             (_progress, _isFailurePublished) = (null, true);

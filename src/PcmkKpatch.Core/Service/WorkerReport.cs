@@ -29,6 +29,9 @@ internal sealed class WorkerReport(NodePorts ports)
         ports.Reports.Publish(_last);
     }
 
+    /// <summary>A step has failed, but it may have ended its run before that.</summary>
+    public void ForgetRuns() => _ended = null;
+
     /// <summary>A tool fails before a run has begun, so no other node must wait for the turn of this one.</summary>
     public void PublishFailure(bool isReported)
     {
