@@ -8,9 +8,9 @@ public closed record Activity
         Idle => "doing=idle",
         Waiting(var issue) => $"doing=waiting issue={CibText.Escape(issue)}",
         NeedsYou(var issue) => $"doing=needs-you issue={CibText.Escape(issue)}",
-        Running(var phase, null) => $"doing=running phase={phase.Word()}",
-        Running(var phase, { } wait) =>
-            $"doing=running phase={phase.Word()} wait={CibText.OfSeconds(wait.Length)} until={CibText.Of(wait.End)}",
+        Running(var phase, var wait, var issue) => $"doing=running phase={phase.Word()}"
+            + (wait is null ? "" : $" wait={CibText.OfSeconds(wait.Length)} until={CibText.Of(wait.End)}")
+            + (issue is null ? "" : $" issue={CibText.Escape(issue)}"),
     };
 
     // What only a later version knows counts as a wait for an unknown reason.
@@ -19,9 +19,9 @@ public closed record Activity
         "idle" => new Idle(),
         "needs-you" => new NeedsYou(words.Text("issue") ?? ""),
         "running" when EnumText.Parse<Phase>(words.Text("phase") ?? "") is { } phase => new Running(
-            phase, words.Seconds("wait") is { Ticks: > 0 } wait && words.Moment("until") is { } end
-                ? new(wait, end)
-                : null),
+            phase,
+            words.Seconds("wait") is { Ticks: > 0 } wait && words.Moment("until") is { } end ? new(wait, end) : null,
+            words.Text("issue")),
         _ => new Waiting(words.Text("issue") ?? ""),
     };
 
@@ -39,5 +39,6 @@ public closed record Activity
     /// <summary>Its run has the token.</summary>
     /// <param name="Phase">The last phase that lasted long enough to be seen.</param>
     /// <param name="Countdown">The wait in which the run is, or null.</param>
-    public sealed record Running(Phase Phase, Countdown? Countdown = null) : Activity;
+    /// <param name="Issue">The id of the issue because of which it needs you, or null.</param>
+    public sealed record Running(Phase Phase, Countdown? Countdown = null, string? Issue = null) : Activity;
 }

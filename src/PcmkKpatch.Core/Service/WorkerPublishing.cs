@@ -161,6 +161,6 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
         // The two clocks are not read at the same moment. That must not look like a new end.
         if (!((countdown?.End - _countdown?.End)?.Duration() < TimeSpan.FromSeconds(1)))
             _countdown = countdown;
-        return new(run.Phase, _countdown);
+        return new(run.Phase, _countdown, step.Action?.IssueId);
     }
 }

@@ -12,7 +12,8 @@ public static class JoinedText
         var id = parts[0].Split(' ')[^1] is ['(', .. var name, ')'] && name.Contains('.', StringComparison.Ordinal)
             ? name
             : null;
-        return new(parts[0], parts.ElementAtOrDefault(1), id)
+        var isOutage = NodeState.Parse(parts[0]).Text == NodeState.Outage;
+        return new(parts[0], parts.ElementAtOrDefault(1), isOutage ? Catalogue.ClusterOutage.Id : id)
         {
             IsParked = NodeState.Parse(text).RunPhase == Phase.Parked,
         };

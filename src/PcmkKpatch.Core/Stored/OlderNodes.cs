@@ -87,13 +87,20 @@ public static class OlderNodes
         _ => null,
     };
 
+    private static string? GuessIssueOfRun(NodeState state)
+    {
+        if (state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
+            return Catalogue.ClusterOutage.Id;
+        return state.Text.StartsWith(NodeState.NoUndo, StringComparison.Ordinal) ? Catalogue.UpdateImpossible.Id : null;
+    }
+
     private static Activity GuessActivity(NodeState state)
     {
         var issue = state.Cause.Split(' ')[0];
         return state switch
         {
             { RunPhase: { } phase and not Phase.Acquire } =>
-                new Activity.Running(phase, SplitCountdown(state.Text).Countdown),
+                new Activity.Running(phase, SplitCountdown(state.Text).Countdown, GuessIssueOfRun(state)),
             { ActionRequired: true } => new Activity.NeedsYou(issue),
             { Word: "waiting" } => new Activity.Waiting(issue),
             { Word: "refused" or "drain-failed" } => new Activity.Waiting(Catalogue.SchedulePostponed.Id),

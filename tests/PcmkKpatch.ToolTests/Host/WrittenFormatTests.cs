@@ -299,7 +299,7 @@ internal sealed class WrittenFormatTests
             Had = ["kpatch_0"],
             Returned = s_now,
             Due = Enum.GetValues<DueKinds>().Aggregate((all, kind) => all | kind),
-            Doing = new Activity.Running(Phase.Soak, new(TimeSpan.FromMinutes(1), s_now)),
+            Doing = new Activity.Running(Phase.Soak, new(TimeSpan.FromMinutes(1), s_now), "cluster.outage"),
             Product = "0.4.0",
         };
         var plain = new NodeReport(new Possession("6.1", []));

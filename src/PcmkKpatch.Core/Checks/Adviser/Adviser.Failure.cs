@@ -105,10 +105,12 @@ public sealed partial class Adviser
     {
         var node = token.Node;
         var outage = _seen.Outage.OrNull();
-        var state = NodeState.Parse((node == View.LocalNode ? _seen.Here.ActionRequired?.Why : null) ?? holder.State);
-        if (outage is null && !state.Text.StartsWith(NodeState.Outage, StringComparison.Ordinal))
+        var own = node == View.LocalNode ? _seen.Here.ActionRequired : null;
+        var issue = own?.IssueId ?? (_seen.Reports.Of(node)?.Doing as Activity.Running)?.Issue;
+        if (outage is null && issue != Catalogue.ClusterOutage.Id)
         {
-            return AboutUndo(token, state)
+            // Any other issue of a parked node keeps it from its undo.
+            return AboutUndo(token, issue is null ? null : NodeState.Parse(own?.Why ?? holder.State))
                 ?? new($"{node} is parked: {token.Reason}", ListStepsForParked(token, _seen.Update?.Kind, View));
         }
 

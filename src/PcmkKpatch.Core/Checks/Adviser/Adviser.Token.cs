@@ -100,7 +100,7 @@ public sealed partial class Adviser
         : new($"{node} has an unfinished run but no worker", new Step.StartWorker());
 
     // You have already answered the failure. Null if you have not.
-    private Advice? AboutUndo(Token token, NodeState? parked = null)
+    private Advice? AboutUndo(Token token, NodeState? blocked = null)
     {
         if (_seen.Update is not { IsUndo: true } undo || !undo.Answers(token))
             return _seen.Update is { IsUndo: true } ? AboutRefusedUpdate() : null;
@@ -108,11 +108,11 @@ public sealed partial class Adviser
         if (ListStepsToComplete(View) is [_, ..] steps)
             return new($"{failed} has failed, and the undo waits until the cluster is complete", steps);
         var waiting = new Advice($"{failed} has failed, and the nodes get ready for the undo");
-        if (parked?.Text.StartsWith(NodeState.NoUndo, StringComparison.Ordinal) != true)
+        if (blocked is null)
             return waiting;
         return token.Node == View.LocalNode
             ? AboutRequiredAction() ?? waiting
-            : new($"{token.Node} is parked: {WhyOf(parked)}", new Step.AskOn(token.Node));
+            : new($"{token.Node} is parked: {WhyOf(blocked)}", new Step.AskOn(token.Node));
     }
 
     private Advice AboutRun(Token token, NodeView holder)

@@ -38,7 +38,7 @@ internal sealed class ParkSteps(RunContext context) : PhaseSteps(context)
                 + $"it is parked because {reason}";
             // Other nodes and crm_mon only show the beginning of this text, so it begins with the outage.
             return WaitForYou(
-                run, IdlePoll, new RequiredAction($"parked: {NodeState.Outage}", whatHelps));
+                run, IdlePoll, new($"parked: {NodeState.Outage}", whatHelps, Catalogue.ClusterOutage.Id));
         }
 
         var requested = run.Work.IsPredictable ? UpdateKind.All : UpdateKind.Hook;
