@@ -18,7 +18,7 @@ internal static class ReportAttribute
 
     public static void Publish(NodeReport report)
     {
-        Keep(report.Lasting.Text + "\n");
+        Keep(report);
         if (IsDaemonRestarted())
         {
             NodeAttributes.Forget();
@@ -43,8 +43,9 @@ internal static class ReportAttribute
     }
 
     // An outdated file would say too little. Without one, the agent has the worker make the report.
-    private static void Keep(string text)
+    public static void Keep(NodeReport report)
     {
+        var text = report.Lasting.Text + "\n";
         if (Fact.Try(() => Files.ReadIfThere(Paths.Report, Files.ReadSmall)).OrNull() != text
             && Attempt.Run(() => Files.WriteDurably(Paths.Report, Encoding.UTF8.GetBytes(text))) is not null)
             _ = Attempt.Run(() => Files.Delete(Paths.Report));
@@ -70,6 +71,10 @@ internal sealed class ReportExchange : IReports
         : [.. HistoryFolder.OfThisNode.Runs()];
 
     public NodeReport? ReadSent() => ReportAttribute.ReadSent();
+
+    public NodeReport? ReadKept() => ReportAttribute.ReadKept();
+
+    public void Keep(NodeReport report) => ReportAttribute.Keep(report);
 
     public void Publish(NodeReport report) => ReportAttribute.Publish(report);
 }

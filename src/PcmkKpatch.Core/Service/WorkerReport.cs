@@ -18,10 +18,16 @@ internal sealed class WorkerReport(NodePorts ports)
         if (isAway || step.After is null)
             _ended = null;
         if (isAway)
+        {
+            // The update is then known even if the journal is lost.
+            if (run!.Update is { IsInstalled: true } update && ports.Reports.ReadKept()?.Has.Update != update.Id)
+                ports.Reports.Keep(OwnReport.Of(ports, ports.Reports.ReadOwnRuns(), run));
             return;
+        }
+
         _ended ??= ports.Reports.ReadOwnRuns();
         var before = _last ?? ports.Reports.ReadSent();
-        _last = OwnReport.Of(ports.Kernel.Read(), _ended, run) with
+        _last = OwnReport.Of(ports, _ended, run) with
         {
             Due = FindDue(step, before?.Due),
             Doing = FindActivity(step) ?? running ?? before?.Doing ?? new Activity.Idle(),
@@ -36,7 +42,7 @@ internal sealed class WorkerReport(NodePorts ports)
     public void PublishFailure(bool isReported)
     {
         Activity doing = isReported ? new Activity.NeedsYou("") : new Activity.Waiting("");
-        var report = OwnReport.Of(ports.Kernel.Read(), ports.Reports.ReadOwnRuns(), current: null);
+        var report = OwnReport.Of(ports, ports.Reports.ReadOwnRuns(), current: null);
         ports.Reports.Publish(_last = report with { Due = (_last ?? ports.Reports.ReadSent())?.Due, Doing = doing });
     }
 

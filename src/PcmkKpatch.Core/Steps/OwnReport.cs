@@ -16,23 +16,29 @@ internal static class OwnReport
         if (FindChange(run) is not { } change || ports.Reports.ReadSent()?.Getting == change)
             return;
         List<Run> ended = [.. replaced, .. ports.Reports.ReadOwnRuns()];
-        var report = Of(ports.Kernel.Read(), ended, run) with { Getting = change };
+        var report = Of(ports, ended, run) with { Getting = change };
         ports.Reports.Publish(report with { Due = KindOf(run.Work), Doing = new Activity.Running(run.Phase) });
     }
 
     /// <summary>All but what is due, and what the node is doing.</summary>
-    /// <param name="kernel">The running kernel.</param>
+    /// <param name="ports">The node.</param>
     /// <param name="ended">The runs that have ended, the newest first.</param>
     /// <param name="current">The run in the journal, or null.</param>
-    public static NodeReport Of(KernelView kernel, IReadOnlyList<Run> ended, Run? current)
+    public static NodeReport Of(NodePorts ports, IReadOnlyList<Run> ended, Run? current)
     {
+        var kernel = ports.Kernel.Read();
         current = current is { Phase: not Phase.Acquire, Rehearsal: null, IsReleaseRetry: false } ? current : null;
         List<Run> runs = current is null ? [.. ended] : [current, .. ended];
         var changed = runs.Find(run => run.Verdict.IsSuccess() || MayHaveLeftChange(run, kernel));
         var updates = runs.Where(run => run.Update is { IsInstalled: true }).Select(run => run.Work).ToList();
         var update = updates.FirstOrDefault();
+        var has = new Possession(kernel.Release, [], update?.Update!.Id, update?.IsUndo == true);
+        // The journal of that update was lost, or its record was deleted.
+        if (ports.Reports.ReadKept()?.Has is { Update: { } id } kept && current?.Update is not { IsInstalled: true }
+            && !updates.Exists(work => work.Update!.Id == id))
+            has = kept;
         var isChanging = current?.Phase is (> Phase.Gate and <= Phase.Rollback) or Phase.Parked;
-        return new NodeReport(new Possession(kernel.Release, [], update?.Update!.Id, update?.IsUndo == true))
+        return new NodeReport(has)
         {
             Getting = isChanging ? FindChange(current!) : null,
             IsSoakOwed = changed?.Verdict.IsSuccess() == false,

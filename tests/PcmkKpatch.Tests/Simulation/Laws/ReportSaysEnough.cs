@@ -3,7 +3,7 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 /// <summary>
 /// Law 12. The report of a node may be missing. But if there is one, it names the running kernel, and each patch and
 /// update that a run has put on the node. Not checked: an update whose run has failed before it found the packages
-/// complete, or has lost its journal.
+/// complete.
 /// </summary>
 internal sealed class ReportSaysEnough(World world) : Law(world)
 {

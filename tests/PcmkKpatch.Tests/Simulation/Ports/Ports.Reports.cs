@@ -12,6 +12,10 @@ internal sealed partial class SimPorts : IReports
 
     NodeReport? IReports.ReadSent() => node.Runtime.SentReport?.Report;
 
+    NodeReport? IReports.ReadKept() => node.Report.Kept;
+
+    void IReports.Keep(NodeReport report) => node.Report.Kept = node.Report.IsUnknown ? null : report.Lasting;
+
     NodeReport? IPublisher.ReadKeptReport() => node.Report.Kept;
 
     void IPublisher.PublishReport(NodeReport report) => ((IReports)this).Publish(report);

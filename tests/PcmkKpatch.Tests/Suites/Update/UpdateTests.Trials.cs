@@ -29,6 +29,19 @@ public sealed partial class UpdateTests
     }
 
     [Test]
+    public void a_node_reports_its_update_after_the_loss_of_its_journal([Values(Phase.Rejoin, Phase.Soak)] Phase phase)
+    {
+        var story = Requested();
+        story.UntilPhase(story.A, phase);
+        var id = story.A.Disk.Journal!.Update!.Id;
+
+        story.A.Disk.LoseJournal(damaged: false);
+        story.Until(() => story.A.Report.Published is { IsSoakOwed: true, Getting: null }, "it has noticed that");
+
+        Assert.That(story.A.Report.Published!.Has.Update, Is.EqualTo(id));
+    }
+
+    [Test]
     public void no_node_is_updated_while_another_one_has_not_published_its_kernel()
     {
         var story = Requested(new() { PublishingMayFail = true }, SimKernel.Release);
