@@ -100,8 +100,9 @@ internal sealed class FrozenJournalTests
         world.Cluster.Resources.Homes["app"] = world.Nodes[1];
         plot.Tell(world);
         Ending.Require(world);
+        // An older release has not said where the words of a tool are.
         var nodes = world.Nodes.Select(node => node.Disk.Last is { } last
-            ? $"{node}: {last.Verdict}, {last.Reason}"
+            ? $"{node}: {last.Verdict}, {last.Reason.Replace($": see update in {node}:output", "")}"
             : $"{node}: no run");
         return $"{world.Cluster.TokenNow.State}; {string.Join("; ", nodes)}";
     }

@@ -57,7 +57,7 @@ internal sealed class FencingTests
         Assert.That(
             () => StonithAdmin.Able(node),
             Throws.TypeOf<ToolFailedException>().With.Property("ExitCode").EqualTo(102).And.Message
-                .Contain("Could not connect to fencer"));
+                .Matches<string>(message => message.Shown!.Contains("Could not connect to fencer")));
 
     [Test]
     public void without_a_fencer_the_devices_are_unknown_and_the_failed_tool_is_named()
@@ -65,7 +65,7 @@ internal sealed class FencingTests
         var view = new PacemakerForecast().Fencing("n1");
 
         Assert.That((view.Enabled, view.Devices, view.Unknown.Count), Is.EqualTo(((bool?)false, (object?)null, 2)));
-        Assert.That(view.Unknown, Has.All.Contain("Could not connect to fencer"));
+        Assert.That(view.Unknown.Select(why => why.Shown), Has.All.Contain("Could not connect to fencer"));
     }
 
     [Test]

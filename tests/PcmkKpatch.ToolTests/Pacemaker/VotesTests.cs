@@ -1,3 +1,5 @@
+using PcmkKpatch.ToolTests.Support;
+
 namespace PcmkKpatch.ToolTests.Pacemaker;
 
 /// <summary>
@@ -163,5 +165,6 @@ internal sealed class VotesTests
     public void corosync_quorumtool_fails_without_corosync() =>
         Assert.That(
             Votes.Read,
-            Throws.TypeOf<ToolFailedException>().With.Property("ExitCode").EqualTo(1).And.Message.Contain("CMAP"));
+            Throws.TypeOf<ToolFailedException>().With.Property("ExitCode").EqualTo(1)
+                .And.Message.Matches<string>(message => message.Shown!.Contains("CMAP")));
 }

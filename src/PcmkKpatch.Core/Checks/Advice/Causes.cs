@@ -46,8 +46,7 @@ public static class Causes
     [
         // Something cannot be read.
         ([ClusterUnknown], Link.Always, [TokenUnknown, QuorumUnknown, CorosyncUnknown, .. s_unknownWithoutCib]),
-        ([TokenUnknown], Link.Always, [TokenMissing, .. s_unknownWithoutCib]),
-        ([TokenUnknown], Link.SameReason, [KernelUnknown]),
+        ([TokenUnknown], Link.Always, [TokenMissing, KernelUnknown, .. s_unknownWithoutCib]),
         ([DrainForecastUnknown], Link.SameReason, [SurvivableUnknown, FencingUnknown]),
         ([SurvivableUnknown], Link.SameReason, [QuorumUnknown]),
 

@@ -20,7 +20,8 @@ internal sealed partial class PlanTests
         _cib.Publish("n2", ("kpatch-state", "rehearsed"), ("kpatch-rehearsed", "1 rehearsed drain=40 return=5"));
         var report = new NodeReport(new Possession("5.14.0-1", ["kpatch_1_1"]))
         {
-            Due = DueKinds.Patch, Product = ThisProgram.Version,
+            Due = DueKinds.Patch,
+            Product = ThisProgram.Version,
         };
         var line = $"name=\"kpatch-report\" host=\"n2\" value=\"{report.Text}\"";
         _box.Tool("attrd_updater", $"case $* in *kpatch-report*) echo '{line}' ;; *) exit 78 ;; esac");
