@@ -12,8 +12,11 @@ internal static class LostNodes
     /// <param name="checks">The checks of a run that waits.</param>
     public static void QuarantinePatches(Preflight checks)
     {
-        var fenced = checks.Cluster.Nodes
-            .Where(node => node.IsLost && (checks.Now.Wall - node.LastFenced)?.Duration() < s_recently).ToList();
+        // Such a node has been back, and is away for an update or a reboot.
+        bool HasReturned(NodeView node) =>
+            checks.Token?.IsHeldOn(node.Name) == true && checks.Token.Time > node.LastFenced;
+        var fenced = checks.Cluster.Nodes.Where(node =>
+            node.IsLost && (checks.Now.Wall - node.LastFenced)?.Duration() < s_recently && !HasReturned(node)).ToList();
         if (fenced.Count == 0 || !checks.Cluster.QuorumByMembership)
             return;
         var crashes =

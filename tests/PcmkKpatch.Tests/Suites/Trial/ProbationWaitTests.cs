@@ -126,6 +126,21 @@ public sealed class ProbationWaitTests
     }
 
     [Test]
+    public void a_quarantine_that_you_clear_stays_cleared_if_its_node_leaves_for_an_update()
+    {
+        var story = new Story();
+        story.World.Admin.Updates.Place(SimKernel.Release);
+        story.UntilFirstRunEnded().A.PowerOff("power cut");
+        story.Until(() => story.A is { Joined: true, Disk.Quarantined.Count: 1 }, "it is back");
+        story.World.Run(TimeSpan.FromSeconds(10));
+
+        story.World.Admin.RepairKernel(story.A);
+
+        story.UntilAllPatched();
+        Assert.That(story.B.Partition!.Cib.Quarantines, Is.Empty);
+    }
+
+    [Test]
     public void a_run_by_hand_waits_too_and_then_continues_by_itself()
     {
         var story = new Story(new WorldOptions { Nodes = 2, Policy = s_policy });
