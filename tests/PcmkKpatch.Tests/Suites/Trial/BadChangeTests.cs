@@ -21,9 +21,12 @@ public sealed partial class BadChangeTests
         Update,
     }
 
-    [Test]
+    // "make test-all" has all of them.
+    private static int[] Sizes => Sample.Every > 24 ? [2, 3] : [2, 3, 4, 5];
+
+    [Test, Category("Long")]
     public void a_service_survives_a_change_before_its_last_node_gets_it(
-        [Values(2, 3, 4, 5)] int nodes, [Values] Change change, [Values] Harm harm,
+        [ValueSource(nameof(Sizes))] int nodes, [Values] Change change, [Values] Harm harm,
         [Values("app", "vip")] string service)
     {
         var (story, bad) = Begin(nodes, change, service, harm, seconds: service == "app" ? 20 : 55);
@@ -53,9 +56,9 @@ public sealed partial class BadChangeTests
         ExpectRefuge(story, bad, "app", isParked: (change, harm) != (Change.Patch, Harm.Crash));
     }
 
-    [Test]
+    [Test, Category("Long")]
     public void without_a_drain_a_bad_patch_stops_at_the_node_of_its_service(
-        [Values(2, 3, 4, 5)] int nodes, [Values(Harm.Crash, Harm.Warn, Harm.Die)] Harm harm,
+        [ValueSource(nameof(Sizes))] int nodes, [Values(Harm.Crash, Harm.Warn, Harm.Die)] Harm harm,
         [Values(20, 55)] int seconds)
     {
         var policy = s_policy with { Drain = DrainMode.None, Order = "" };
