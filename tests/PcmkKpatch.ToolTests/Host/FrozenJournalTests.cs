@@ -37,7 +37,10 @@ internal sealed class FrozenJournalTests
         ["hook-and-reboot"] = new(s_withHook, world => Request(world, UpdateKind.HookAndReboot)),
     };
 
-    private static IEnumerable<string> Stories => s_plots.Keys;
+    private static IEnumerable<TestCaseData> Stories => s_plots.Keys.Select(name =>
+        name is "reboot" or "repair" or "hook" or "hook-and-reboot"
+            ? new TestCaseData(name).SetCategory("Long")
+            : new TestCaseData(name));
 
     [TestCaseSource(nameof(Stories))]
     public void each_frozen_journal_continues_to_its_end(string name)
