@@ -123,7 +123,7 @@ internal sealed class DnfUpdate
             wanted.Add(patch);
         while (true)
         {
-            var found = RequirePossible(_dnf.Resolve(new ResolveQuestion { Install = wanted }));
+            var found = ResolveExactly(wanted, installed);
             var others = found.Arriving.Select(one => one.Id).Except(approved.Packages).Except(wanted).ToList();
             if (others.Count == 0)
                 return new(found, skipped, kernel);
@@ -165,6 +165,17 @@ internal sealed class DnfUpdate
         return patch is null
             ? question
             : question with { Install = [.. question.Install, patch], Hide = [.. question.Hide.Except([patch])] };
+    }
+
+    // dnf's words stay on this node, so the names of what cannot be had come from our own list.
+    private DnfTransaction ResolveExactly(List<InstalledPackage> wanted, IEnumerable<InstalledPackage> installed)
+    {
+        var found = _dnf.Resolve(new ResolveQuestion { Install = wanted });
+        if (found.FindObstacle() is not { } why)
+            return found;
+        var missing = wanted.Except(installed).Except(_dnf.LookUp(wanted).Offered).Select(PackageId.Of).ToList();
+        throw new UpdateRefusedException(Catalogue.UpdateConflict.With(
+            _node, missing.Count > 0 ? $"no repository has {string.Join(", ", missing)}" : why));
     }
 
     private DnfTransaction RequirePossible(DnfTransaction found) => found.FindObstacle() is { } why
