@@ -154,6 +154,8 @@ internal sealed class DnfUpdateTests
             InstalledPackage[] packages = [new("app", "2-1", "x86_64"), new("more", "1-1", "x86_64")];
 
             Assert.That(Prepare(approved: approved with { Packages = packages[..1] }).Problem, Does.Contain("more-2"));
+            Assert.That(Prepare(approved: approved with { Packages = [new("app", "7-1", "x86_64")] }).Problem,
+                Does.Contain("no repository has app-7-1"));
             Assert.That(Complete(Prepare(approved: approved with { Packages = packages })),
                 Is.EqualTo(["app 1-1 -> 2-1", "more 1-1 (new)"]));
         });
