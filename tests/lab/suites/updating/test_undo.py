@@ -111,7 +111,7 @@ def test_the_result_of_an_update_survives_the_reboot_of_its_node(two):
     for index in (1, 2):
         (rollout,) = json.loads(lab.on(index, ["pcmk-kpatch", "report", "--json"]).stdout)["rollouts"]
         assert rollout["started_by"] == ["root"] and rollout["requested"] < rollout["began"]
-        assert [run["verdict"] for run in rollout["runs"]] == ["rebooted", "deferred", "rebooted"]
+        assert [run["verdict"] for run in rollout["runs"]] == ["patched", "deferred", "patched"]
         for run in rollout["runs"][::2]:
             assert (run["old_kernel"], run["new_kernel"], run["from"]) == (OLD, NEW, [two.first_patch.name])
             assert {**APP, "from": "1-1", "to": "2-1"} in run["packages"]
