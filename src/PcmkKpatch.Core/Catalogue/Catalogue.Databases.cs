@@ -5,8 +5,6 @@ public static partial class Catalogue
     /// <summary>Our hook for the agent pgsql.</summary>
     internal const string PgsqlHook = "/usr/share/pcmk-kpatch/hooks/pgsql";
 
-    private const string OpenGates = ", and repeat what is set there: pcs resource update kpatch gates=…";
-
     private const string SeeHana = "See /usr/share/pcmk-kpatch/docs/your-cluster.md";
 
     /// <summary>The cause of drain.stranded and survivable.stranded if no replica can become the primary.</summary>
@@ -18,26 +16,13 @@ public static partial class Catalogue
             + "tried again",
     };
 
-    /// <summary>Completes the command with which the remedy of that issue accepts its risk.</summary>
-    /// <param name="issue">Any issue.</param>
-    /// <param name="gates">The parameter as it is now.</param>
-    public static Issue Accepting(Issue issue, string gates)
-    {
-        var others = (GateLevels.Parse(gates, out _) ?? GateLevels.Default).ToString()
-            .Split(", ", StringSplitOptions.RemoveEmptyEntries)
-            .Where(gate => !gate.StartsWith($"{issue.Id}=", StringComparison.Ordinal));
-        var all = $"gates={string.Join(',', others.Append($"{issue.Id}=warn"))}";
-        var command = $": pcs resource update kpatch {all.AsWord()}";
-        return issue with { Remedy = issue.Remedy.Replace(OpenGates, command, StringComparison.Ordinal) };
-    }
-
     // Law 10
 
     public static readonly IssueKind ReplicaNeeded = new(
         "replica.needed",
         "while {node} is drained, {resource} cannot commit: it needs {needed} of its replicas, and {left} would remain",
         "add a replica, or let the database commit with fewer. To accept that clients wait while each node is drained, "
-            + "add replica.needed=warn to gates" + OpenGates)
+            + "add replica.needed=warn to gates: pcs resource update kpatch gates={gates}")
     { IsSettable = true, ActionRequired = true };
 
     /// <summary>replica.unknown, if the tool does not say which replicas the primary waits for.</summary>
@@ -107,7 +92,7 @@ public static partial class Catalogue
         "{node} is part of the SAP HANA scale-out system {resource}: a standby stops the database of its whole site, "
             + "which on the primary site means an outage or a takeover. The agent also does not recognise our standby",
         "patch without a drain: pcs resource update kpatch drain=none rollback=. Or accept the risk: add "
-            + "hana.scale-out=warn to gates" + OpenGates + ". " + SeeHana)
+            + "hana.scale-out=warn to gates: pcs resource update kpatch gates={gates}. " + SeeHana)
     { IsSettable = true, ActionRequired = true };
 
     public static readonly IssueKind HanaNoRegister = new(

@@ -60,6 +60,10 @@ public sealed record GateLevels
     /// <summary>The parameter in the form that every release reads.</summary>
     public override string ToString() => string.Join(", ", _set.Select(gate => $"{gate.Key}={gate.Value.Word()}"));
 
+    /// <summary>The same without spaces, and with a warning for that issue.</summary>
+    public string WithWarningOf(IssueKind kind) => string.Join(',', _set.Where(gate => gate.Key != kind.Id)
+        .Append(new(kind.Id, GateLevel.Warn)).Select(gate => $"{gate.Key}={gate.Value.Word()}"));
+
     /// <summary>What that issue leads to.</summary>
     public GateLevel LevelOf(Issue issue)
     {

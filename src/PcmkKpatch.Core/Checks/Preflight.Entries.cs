@@ -167,7 +167,7 @@ public sealed partial record Preflight
         reason => Catalogue.DrainForecastUnknown.With(reason));
 
     private IReadOnlyList<Issue> CheckHana() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
-        () => HanaChecks.Check(Node, Cluster, Ports.Forecast.Config).Select(WithGates),
+        () => HanaChecks.Check(Node, Cluster, Ports.Forecast.Config, Policy),
         reason => Catalogue.DrainForecastUnknown.With(reason));
 
     private IEnumerable<Issue> CheckLockFile() =>
@@ -177,7 +177,7 @@ public sealed partial record Preflight
         () => Evidence.Check(), reason => Catalogue.DrainForecastUnknown.With(reason));
 
     private IReadOnlyList<Issue> CheckCommits() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
-        () => new NeededReplicas(Ports.Forecast, Cluster, Node, Policy).Check().Select(WithGates),
+        () => new NeededReplicas(Ports.Forecast, Cluster, Node, Policy).Check(),
         reason => Catalogue.DrainForecastUnknown.With(reason));
 
     private IReadOnlyList<Issue> CheckDrbd() => !StopsEverything(Policy, Drain) ? [] : OrUnknown(
@@ -186,8 +186,6 @@ public sealed partial record Preflight
 
     private IEnumerable<Issue> CheckStores() =>
         StopsEverything(Policy, Drain) ? DataWithoutRole.CheckStores(Node, Cluster, Policy) : [];
-
-    private Issue WithGates(Issue issue) => Catalogue.Accepting(issue, Policy.Gates);
 
     private IEnumerable<Issue> WithCause(IEnumerable<Issue> issues, Func<string, Forecast> predict)
     {

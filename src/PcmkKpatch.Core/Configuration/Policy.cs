@@ -144,6 +144,9 @@ public sealed record Policy
             NodeReboots = reboots,
         };
 
+    /// <summary>The value of "gates" that only warns of this issue. pcs replaces the whole value.</summary>
+    public string GatesThatAccept(IssueKind kind) => Levels(Drain).WithWarningOf(kind);
+
     /// <summary>Your own programs, each with the parameter that names it.</summary>
     public IEnumerable<(string Parameter, string Path)> ListPrograms()
     {

@@ -35,10 +35,10 @@ public sealed class CatalogueTests
         Assert.That(stopping.Select(kind => kind.Command), Has.All.Match("; pcs cluster start --all$"));
     }
 
-    // The command would delete what is set.
+    // The command would delete what is set. A placeholder has that, too.
     [Test]
     public void no_remedy_gives_a_complete_list_for_a_parameter() =>
-        Assert.That(Catalogue.All.Select(kind => kind.Remedy), Has.None.Match(" (gates|allow_stranded)=[^…]"));
+        Assert.That(Catalogue.All.Select(kind => kind.Remedy), Has.None.Match(" (gates|allow_stranded)=[^…{]"));
 
     // "dnf config-manager" cannot add to a list.
     [Test]

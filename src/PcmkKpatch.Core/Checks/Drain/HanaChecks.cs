@@ -9,7 +9,8 @@ public static class HanaChecks
     /// <param name="node">The node on which everything is stopped.</param>
     /// <param name="view">The cluster.</param>
     /// <param name="readConfig">Only called if SAP HANA runs on the node.</param>
-    public static IEnumerable<Issue> Check(string node, ClusterView view, Func<ClusterConfig> readConfig)
+    /// <param name="policy">The agent's parameters.</param>
+    public static IEnumerable<Issue> Check(string node, ClusterView view, Func<ClusterConfig> readConfig, Policy policy)
     {
         var systems = view.Resources.Where(resource => resource.Active && HanaDefinition.IsAgent(resource.Agent))
             .GroupBy(resource => resource.Id);
@@ -17,7 +18,7 @@ public static class HanaChecks
         {
             var definition = readConfig().Hana.FirstOrDefault(hana => hana.Id == instances.Key)
                 ?? new HanaDefinition(instances.Key, Sid: "", AutomatedRegister: null);
-            foreach (var issue in Check(node, new HanaSystem(definition, [.. instances], view)))
+            foreach (var issue in Check(node, new HanaSystem(definition, [.. instances], view), policy))
                 yield return issue;
         }
     }
@@ -27,11 +28,11 @@ public static class HanaChecks
         new HanaSystem(new(instances[0].Id, sid, AutomatedRegister: null), [.. instances], view)
             .DescribePrimaryRole(node) is not null;
 
-    private static IEnumerable<Issue> Check(string node, HanaSystem system)
+    private static IEnumerable<Issue> Check(string node, HanaSystem system, Policy policy)
     {
         var hana = system.Definition;
         if (system.IsScaleOut)
-            yield return Catalogue.HanaScaleOut.With(node, hana.Id);
+            yield return Catalogue.HanaScaleOut.With(node, hana.Id, policy.GatesThatAccept(Catalogue.HanaScaleOut));
         if (system.DescribePrimaryRole(node) is not { } role)
             yield break;
         if (!hana.Registers)

@@ -41,7 +41,8 @@ public sealed class NeededReplicas(IImpactForecast forecast, ClusterView view, s
         // One of the replicas becomes the primary. If none counts, only servers outside of the cluster do.
         var left = own.Promoted ? staying - 1 : staying;
         return left < connected.Count && connected.Count > 0 && left < rule.Count
-            ? Catalogue.ReplicaNeeded.With(node, own.Id, rule.Count, Math.Max(left, 0))
+            ? Catalogue.ReplicaNeeded.With(
+                node, own.Id, rule.Count, Math.Max(left, 0), policy.GatesThatAccept(Catalogue.ReplicaNeeded))
             : null;
     }
 }

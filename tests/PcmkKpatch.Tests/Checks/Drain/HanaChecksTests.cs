@@ -49,11 +49,14 @@ public sealed class HanaChecksTests
     [TestCase("ocf:suse:SAPHanaFilesystem")]
     [TestCase("ocf:pacemaker:Stateful")]
     public void other_agents_need_no_configuration(string agent) =>
-        HanaChecks.Check("a", Hana(agent, "a", "b", "c"), () => throw new AssertionException("not needed")).Expect();
+        HanaChecks.Check(
+            "a", Hana(agent, "a", "b", "c"), () => throw new AssertionException("not needed"), Parameters.Defaults)
+            .Expect();
 
     [Test]
     public void a_resource_that_the_configuration_lacks_is_not_known_to_register() =>
-        HanaChecks.Check("a", Hana(Classic, "a", "b"), () => Views.Config).Expect("hana.no-register", "hana.takeover");
+        HanaChecks.Check("a", Hana(Classic, "a", "b"), () => Views.Config, Parameters.Defaults)
+            .Expect("hana.no-register", "hana.takeover");
 
     [TestCase(DrainMode.Standby, Rollback.None, "", "hana.no-register")]
     [TestCase(DrainMode.None, Rollback.Reboot, "", "hana.no-register")]
@@ -92,7 +95,8 @@ public sealed class HanaChecksTests
     }
 
     private static IEnumerable<Issue> Check(string node, ClusterView view, string? register) =>
-        HanaChecks.Check(node, view, () => Views.Config with { Hana = [new("hana", "XYZ", register)] });
+        HanaChecks.Check(
+            node, view, () => Views.Config with { Hana = [new("hana", "XYZ", register)] }, Parameters.Defaults);
 
     // Each node is a name, or name=site. The first one is promoted.
     private static ClusterView Hana(string agent, params string[] nodes)

@@ -71,7 +71,9 @@ public sealed partial class ReplicaEvidenceTests
     [TestCase("", "gates=replica.needed=warn")]
     [TestCase("hana.takeover = refuse; replica.needed=refuse", "gates=hana.takeover=refuse,replica.needed=warn")]
     public void the_command_that_accepts_it_keeps_the_other_gates(string gates, string setting) => Assert.That(
-        Catalogue.Accepting(Catalogue.ReplicaNeeded.With("a", "db", 1, 0), gates).Remedy,
+        Catalogue.ReplicaNeeded.With(
+            "a", "db", 1, 0, (Parameters.Defaults with { Gates = gates }).GatesThatAccept(Catalogue.ReplicaNeeded))
+            .Remedy,
         Does.EndWith($": pcs resource update kpatch {setting}"));
 
     [TestCase(true, "UpToDate", true, "")]
