@@ -58,7 +58,7 @@ internal static class KpatchUtility
         }
         catch (ToolFailedException e)
         {
-            return new LoadAnswer(e.Message) { Blocked = watch.End() };
+            return new LoadAnswer($"kpatch: {e.Reason}") { Blocked = watch.End() };
         }
     }
 
@@ -123,7 +123,7 @@ internal static class Kmod
         catch (ToolFailedException e)
         {
             // The caller looks into the kernel to see whether it has the patch.
-            return new LoadAnswer(e.Message);
+            return new LoadAnswer($"insmod: {e.Reason}");
         }
     }
 

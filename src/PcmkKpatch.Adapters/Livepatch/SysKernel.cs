@@ -61,8 +61,7 @@ internal sealed class SysKernel(
             using var folder = new ScratchFolder();
             var copy = folder.At(Path.GetFileName(module.Path));
             _selinux.Copy(module.Path, copy);
-            var answer = Load(copy, loader);
-            return answer with { Words = answer.Words.Replace(copy, module.Path, StringComparison.Ordinal) };
+            return Load(copy, loader);
         }
         catch (ToolFailedException e)
         {

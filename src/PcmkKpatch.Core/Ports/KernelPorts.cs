@@ -24,7 +24,7 @@ public interface IKernel
 }
 
 /// <summary>What the loader reported. A run only believes the kernel.</summary>
-/// <param name="Words">Its error message. Empty if it reported success.</param>
+/// <param name="Words">Why it has failed, without the path of the file. Empty if it reported success.</param>
 /// <param name="Stalled">The loader waited for the patch transition, gave up and reversed it.</param>
 public sealed record LoadAnswer(string Words, bool Stalled = false)
 {

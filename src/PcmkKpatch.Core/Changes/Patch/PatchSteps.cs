@@ -57,15 +57,13 @@ internal sealed class PatchSteps(RunContext context) : ChangeSteps(context)
         }
 
         Probation.Start(run);
-        var copy = FindFile(run);
-        var answer = Ports.Kernel.Load(copy, run.Policy.Loader);
+        var answer = Ports.Kernel.Load(FindFile(run), run.Policy.Loader);
         run = answer.Blocked is { } blocked ? run.WithEvidence(blocked.Evidence) : run;
         // Believe the kernel, not the loader. But kpatch may have begun to remove a patch that stalled.
         if (Ports.Kernel.Read().Patch(module.Name) is { } loaded && (loaded.Enabled || !answer.Stalled))
             return Wait(run, TimeSpan.Zero, $"{module.Name} is loaded");
-        // You know the original. And the path of the copy is so long that the token would cut off the error.
         var reason = answer.Words.Length > 0
-            ? answer.Words.Replace(copy.Path, module.Path, StringComparison.Ordinal)
+            ? answer.Words
             : "the loader reported success, but the kernel does not have the patch";
         return Fail(run, answer.Stalled ? Verdict.Stalled : Verdict.LoadRefused, reason);
     }

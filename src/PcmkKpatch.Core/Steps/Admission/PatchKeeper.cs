@@ -171,7 +171,7 @@ public sealed class PatchKeeper(NodePorts ports)
         if (loaded is { InForce: true })
             return null;
         var why = answer.Words.Length > 0
-            ? answer.Words.Replace(module.Path, Path.GetFileName(module.Path), StringComparison.Ordinal)
+            ? answer.Words
             : "its patch transition did not end, or the kernel does not have it";
         if (loaded is { Enabled: true })
             ports.Kernel.Disable(module.Name);
