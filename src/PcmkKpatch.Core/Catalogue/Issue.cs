@@ -112,6 +112,14 @@ public sealed record IssueKind(string Id, string Why, string Remedy = "")
     /// <summary>The words in braces, in the order in which they first appear.</summary>
     public IReadOnlyList<string> Placeholders => FindPlaceholders(Why + Remedy + Command);
 
+    /// <summary>What to do, without the values of an issue. Null if it needs more than the name of the node.</summary>
+    /// <param name="template">The remedy or the command.</param>
+    /// <param name="node">Null if that is unknown, too.</param>
+    public static string? Complete(string template, string? node = null) =>
+        template.Length > 0 && FindPlaceholders(template).TrueForAll(name => name == "node" && node is not null)
+            ? template.Replace("{node}", node, StringComparison.Ordinal)
+            : null;
+
     /// <summary>The issue with its words filled in. In a command, each value is quoted for a shell.</summary>
     /// <param name="values">One value for each of <see cref="Placeholders"/>.</param>
     public Issue With(params object[] values)

@@ -25,8 +25,9 @@ public static class PublishedWork
         var ids = NodeState.Parse(node.State).Cause.Split(' ');
         quote = quote with { Values = [.. quote.Values, .. ids.Select(id => ("issue", id))] };
         var kind = Catalogue.Find(ids[^1]);
-        var isComplete = kind.Remedy.Length > 0 && !kind.Remedy.Contains('{', StringComparison.Ordinal);
-        return isComplete && kind.Command is null ? quote with { Remedy = $"on {node.Name}: {kind.Remedy}" } : quote;
+        return kind.Command is null && IssueKind.Complete(kind.Remedy) is { } remedy
+            ? quote with { Remedy = $"on {node.Name}: {remedy}" }
+            : quote;
     }
 
     private static bool IsOfNode(Issue issue) =>

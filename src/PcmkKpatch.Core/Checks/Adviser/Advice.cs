@@ -12,6 +12,12 @@ public sealed record Advice(string Summary, params IReadOnlyList<Step> Steps)
     /// <summary>A service is down, but the rollout itself does not need you.</summary>
     public bool IsOnlyOfServices { get; init; }
 
+    /// <summary>The node of which the summary says what it waits for, or null.</summary>
+    public string? Quoted { get; init; }
+
+    /// <summary>The quarantine that the summary names, or null.</summary>
+    public Quarantine? Quarantine { get; init; }
+
     /// <summary>What you must do. Null if you need not do anything.</summary>
     public string? WhatToDo => IsOptional || IsUnknown ? null : Text;
 

@@ -68,10 +68,9 @@ public sealed partial class Adviser
         // Root types what is shown, so the words come from the catalogue.
         var kind = Catalogue.Find(id);
         var remedy = id.StartsWith("reboot.", StringComparison.Ordinal)
-            ? (kind.Command ?? kind.Remedy).Replace("{node}", node, StringComparison.Ordinal)
-            : kind.Remedy;
-        var isComplete = remedy.Length > 0 && !remedy.Contains('{', StringComparison.Ordinal);
-        var how = isComplete ? $": {remedy}" : $". To see how, run on {node}: pcmk-kpatch check";
+            ? IssueKind.Complete(kind.Command ?? kind.Remedy, node)
+            : IssueKind.Complete(kind.Remedy);
+        var how = remedy is null ? $". To see how, run on {node}: pcmk-kpatch check" : $": {remedy}";
         return new Step.Fix($"First fix what has prevented its rollback{how}", id, node)
         {
             Instead = new Step.Reboot($"only after that, reboot {node}", node, IsHere: view?.LocalNode == node),
@@ -126,12 +125,16 @@ public sealed partial class Adviser
         if (token.WasTakenFromNode && View.Node(token.Node) is { Online: false })
             return new($"halted, and {token.Node} is down: {token.Reason}", [BringBack(token.Node), .. steps]);
         var reason = WasLost(token) ? _seen.FindRun(token.Node, token.Run)?.Reason : null;
-        var summary = $"halted by {token.Node}: {reason ?? token.Reason}";
         if (steps.Contains(s_undo) && ListStepsToComplete(View) is [_, ..] first)
-            return new(summary, [.. first, .. steps]);
-        return View.Node(token.FailedNode!) is { Online: false } failed
-            ? new(summary, [new Step.Start(failed.Name), .. steps])
-            : new(summary, steps);
+            steps.InsertRange(0, first);
+        else if (View.Node(token.FailedNode!) is { Online: false } failed)
+            steps.Insert(0, new Step.Start(failed.Name));
+        // The reason of a node that has crashed with its patch says what follows from that.
+        var run = token.Failure!.Verdict == Verdict.NodeDown ? _seen.FindRun(token.Node, token.Run) : null;
+        return new($"halted by {token.Node}: {reason ?? token.Reason}", steps)
+        {
+            Quarantine = _seen.Quarantines.FirstOrDefault(bad => (bad.Node, bad.Build) == (token.Node, run?.Build)),
+        };
     }
 
     private List<Step> ListStepsToContinue(Token token)
@@ -182,6 +185,7 @@ public sealed partial class Adviser
         ? new($"{first.ToIssue().Why}, so that patch is quarantined", FindStepForQuarantine())
         {
             IsOptional = _seen.AreQuarantinesAcknowledged,
+            Quarantine = first,
         }
         : null;
 

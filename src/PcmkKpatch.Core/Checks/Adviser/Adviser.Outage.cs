@@ -7,7 +7,14 @@ public sealed partial class Adviser
     {
         var later = advice.WhatToDo is null ? [] : advice.Steps;
         var first = steps.Where(step => step.Command is null || later.All(other => other.Command != step.Command));
-        return new($"{why}; {advice.Summary}", [.. first, .. later]) { IsOnlyOfServices = later.Count == 0 };
+        return advice with
+        {
+            Summary = $"{why}; {advice.Summary}",
+            Steps = [.. first, .. later],
+            IsOptional = false,
+            IsUnknown = false,
+            IsOnlyOfServices = later.Count == 0,
+        };
     }
 
     // Every other advice might end the standby without a word about the writes that are lost then.

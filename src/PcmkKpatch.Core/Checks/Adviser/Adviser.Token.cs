@@ -97,7 +97,7 @@ public sealed partial class Adviser
     private Advice AboutMissingWorker(string node) => Journal == new JournalEntry(null)
         ? new($"{node} still counts as being in a run, but has none",
             new Step.Abort("let the other nodes continue", node))
-        : new($"{node} has an unfinished run but no worker", new Step.StartWorker());
+        : AboutStoppedWorker();
 
     // You have already answered the failure. Null if you have not.
     private Advice? AboutUndo(Token token, NodeState? blocked = null)
@@ -112,7 +112,7 @@ public sealed partial class Adviser
             return waiting;
         return token.Node == View.LocalNode
             ? AboutRequiredAction() ?? waiting
-            : new($"{token.Node} is parked: {WhyOf(blocked)}", new Step.AskOn(token.Node));
+            : new($"{token.Node} is parked: {WhyOf(blocked)}", new Step.AskOn(token.Node)) { Quoted = token.Node };
     }
 
     private Advice AboutRun(Token token, NodeView holder)
@@ -123,7 +123,7 @@ public sealed partial class Adviser
             return advice;
         // This node's own file is newer than what it has published.
         if (state.IsRunBlocked && !isHere)
-            return new($"{node}: {WhyOf(state)}", new Step.AskOn(node));
+            return Quote(holder, ": ", new Step.AskOn(node));
         if (_seen.Outage.Unknown is { } unknown)
         {
             return new(
@@ -140,11 +140,12 @@ public sealed partial class Adviser
                 isHere ? abort : new Step.AskOn(node));
         }
 
+        if (state is { RunPhase: Phase.Trial, Text.Length: > 0 })
+            return Quote(holder, $" is not {Done} yet: ") with { IsOptional = true };
         var summary = state.RunPhase switch
         {
             Phase.Pause => $"{node} is {Done} and in its pause; its run began {Since(token)}",
             Phase.Rollback => $"{node} is unhealthy, and is rebooted to undo its run",
-            Phase.Trial when state.Text.Length > 0 => $"{node} is not {Done} yet: {WhyOf(state)}",
             _ => $"{node} {doing} (since {Since(token)})",
         };
         var ifHookHangs = new Step.Abort($"nothing. Only if the hook hangs, end it. On {node}", node);

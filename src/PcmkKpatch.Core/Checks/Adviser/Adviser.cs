@@ -47,6 +47,9 @@ public sealed partial class Adviser
     // never read from it.
     private static string WhyOf(NodeState published) => NodeReports.Trim(NodeState.WithoutRemedy(published.Text));
 
+    private static Advice Quote(NodeView node, string words, params Step[] steps) =>
+        new($"{node.Name}{words}{WhyOf(NodeState.Parse(node.State))}", steps) { Quoted = node.Name };
+
     private static bool IsOfQuarantine(NodeState state) => Catalogue.IsOfQuarantine(FindCause(state));
 
     // If the node waits because its last run was refused, that is the id of the refusal.
@@ -107,17 +110,16 @@ public sealed partial class Adviser
         // Nothing is urgent, but the next rollout would wait for this.
         if (ClusterChecks.Check(View).FirstOrDefault() is { } issue)
             return new($"{idle}; {issue.Why}", FollowRemedy(issue)) { IsOptional = true };
-        var states = View.Nodes.Select(node => NodeState.Parse(node.State)).ToList();
-        if (states.Find(state => state.IsWaitingForTrial) is { } trial)
-            return new($"the rollout is in a trial: {WhyOf(trial)}");
-        var waiting = states.Find(state => state.IsKeptWaiting);
+        var states = View.Nodes.Select(node => (node.Name, State: NodeState.Parse(node.State))).ToList();
+        if (states.Find(node => node.State.IsWaitingForTrial) is (var refuge, { } trial))
+            return new($"the rollout is in a trial: {WhyOf(trial)}") { Quoted = refuge };
+        var (name, waiting) = states.Find(node => node.State.IsKeptWaiting);
         var summary = waiting is null ? idle : $"{idle}; {WhyOf(waiting)}";
         // An update has a line of its own, with its time.
-        var hasWindowLeft = _seen.Update is null && states.Exists(state => state.IsDue == true)
+        var hasWindowLeft = _seen.Update is null && states.Exists(node => node.State.IsDue == true)
             && (waiting is null || ScheduleChecks.IsOfTimetable(waiting.Cause));
-        return new(hasWindowLeft && DescribeStart(_seen.Policy, _seen.Here.LastRun, _seen.Now) is { } start
-            ? $"{summary}. The next run begins {start}"
-            : summary);
+        var start = hasWindowLeft ? DescribeStart(_seen.Policy, _seen.Here.LastRun, _seen.Now) : null;
+        return new(start is null ? summary : $"{summary}. The next run begins {start}") { Quoted = name };
     }
 
     /// <summary>When the windows let the next run of a patch begin. Null if they do now, or never.</summary>
@@ -156,9 +158,9 @@ public sealed partial class Adviser
             if (!state.IsBlocked || IsOfQuarantine(state))
                 continue;
             if (ClusterChecks.Check(View).FirstOrDefault(issue => issue.Id == state.Cause) is { } shared)
-                return new($"no node is {Done}, because {shared.Why}", FollowRemedy(shared));
+                return new($"no node is {Done}, because {shared.Why}", FollowRemedy(shared)) { Quoted = node.Name };
             var words = $"to see what to do, run on {node.Name}: pcmk-kpatch plan";
-            return new($"{node.Name} is not {Done}: {WhyOf(state)}", new Step.Fix(words, FindCause(state), node.Name));
+            return Quote(node, $" is not {Done}: ", new Step.Fix(words, FindCause(state), node.Name));
         }
 
         return null;
@@ -273,7 +275,7 @@ public sealed partial class Adviser
         if (name == View.LocalNode || state.RunPhase is null)
             return new($"{name} was left in standby without a run", new Step.Unstandby(name));
         return state.RunPhase == Phase.Parked || state.IsRunBlocked
-            ? new($"{name} waits for you: {WhyOf(state)}", new Step.AskOn(name))
+            ? Quote(node, " waits for you: ", new Step.AskOn(name))
             : new($"{name} is still in its run, although the other nodes no longer wait for it");
     }
 
@@ -282,17 +284,15 @@ public sealed partial class Adviser
         // If the worker keeps crashing, it does not help to start it.
         if (AboutRequiredAction() is { } advice)
             return advice;
-        if (!HasUnfinishedRun || _seen.Here.WorkerAlive)
-            return null;
-        var node = View.LocalNode;
-        return Journal.Damaged is { } damaged
-            ? new($"{node}: {damaged}", new Step.StartWorker("start the worker, which cleans up after that run"))
-            : new($"{node} has an unfinished run but no worker", new Step.StartWorker());
+        return HasUnfinishedRun && !_seen.Here.WorkerAlive ? AboutStoppedWorker() : null;
     }
+
+    private Advice AboutStoppedWorker() =>
+        new($"{View.LocalNode} has an unfinished run but no worker", new Step.StartWorker());
 
     // What the worker of this node needs from you.
     private Advice? AboutRequiredAction() => _seen.RequiredAction is { } action
-        ? new($"{View.LocalNode}: action required: {action.Why}", FollowWorker(action))
+        ? new($"{View.LocalNode}: action required: {action.Why}", FollowWorker(action)) { Quoted = View.LocalNode }
         : null;
 
     // Only root can write the file with those words.
@@ -313,10 +313,9 @@ public sealed partial class Adviser
         var isInCib = IsOfQuarantine(state) && _seen.Quarantines.Count > 0;
         if (!state.ActionRequired || Catalogue.IsOfOtherNode(state.Cause) || isInCib)
             return null;
-        var why = WhyOf(state);
         var byHand = $"hold the rollout, and patch {name} by hand: {Catalogue.HowToPatchByHand}";
         return node.IsMember
-            ? new($"{name}: action required: {why}", new Step.AskOn(name))
-            : new($"{name}: {why}", new Step.Look(byHand));
+            ? Quote(node, ": action required: ", new Step.AskOn(name))
+            : Quote(node, ": ", new Step.Look(byHand));
     }
 }

@@ -137,7 +137,11 @@ internal sealed class NodePlanner(
         var state = NodeState.Parse(node.State);
         var isWaiting = state.IsKeptWaiting && (!plan.ReadNow || (state.IsWaitingForTrial && !_isRehearsal));
         if (isWaiting && !_isNewRequest && AtLevel(GateLevel.Refuse, levels, issues).Count == 0)
-            issues.Add(PublishedWork.WithRemedy(Catalogue.PlanWaiting.With(node.Name, plan.State!), node));
+        {
+            var words = NodeState.Parse(plan.State!).InWords();
+            issues.Add(PublishedWork.WithRemedy(Catalogue.PlanWaiting.With(node.Name, words), node));
+        }
+
         var reboots = drain == DrainMode.None && Preflight.StopsEverything(policy, drain);
         plan = plan with
         {

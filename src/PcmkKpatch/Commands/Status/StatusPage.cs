@@ -17,6 +17,8 @@ internal sealed class StatusPage(Situation query, StatusReport report)
             }),
     ];
 
+    private readonly Advice _advice = Adviser.Advise(query);
+
     private Token? Token => query.Token;
 
     private bool IsRunning => Token is { State: TokenState.Held };
@@ -69,10 +71,10 @@ internal sealed class StatusPage(Situation query, StatusReport report)
         return members.All(node => node.Online && NodeState.Parse(node.State).IsDue == false) ? Tone.Good : Tone.Plain;
     }
 
-    // What the nodes wait for. Nodes with the same text share a line. A node may have cut its text.
+    // What the nodes wait for. Nodes with the same text share a line, unless the summary has that text.
     private IEnumerable<LiveLine> Details() => _nodes
-        .Where(node => !report.Summary.Contains(node.Detail.TrimEnd('.'), StringComparison.Ordinal))
         .GroupBy(node => node.Detail, node => node.Name, StringComparer.Ordinal)
+        .Where(group => group.Key.Length > 0 && !group.Contains(_advice.Quoted))
         .Select(group => new LiveLine("Detail", $"{LiveNode.Join([.. group], _nodes)}: {group.Key}"));
 
     private IEnumerable<LiveLine> Outputs()
@@ -91,9 +93,9 @@ internal sealed class StatusPage(Situation query, StatusReport report)
             yield return new("Cluster", $"DC {report.Dc ?? "none"}, {(report.Quorum ? "quorum" : "NO QUORUM")}");
         foreach (var hold in report.Holds)
             yield return new("Held", hold.ToString());
-        if (report.JournalDamaged is { } damaged && !report.Summary.Contains(damaged, StringComparison.Ordinal))
+        if (report.JournalDamaged is { } damaged)
             yield return new("Journal", damaged);
-        foreach (var patch in report.Quarantined.Where(patch => !IsQuarantineExplained(patch)))
+        foreach (var patch in report.Quarantined.Where(patch => patch != _advice.Quarantine?.Patch))
             yield return new("Refused", $"{patch} is quarantined, so no node loads it");
         foreach (var warning in report.Warnings)
             yield return new("Warning", warning) { HasCommands = true };
@@ -129,9 +131,6 @@ internal sealed class StatusPage(Situation query, StatusReport report)
             return !IsRunning && report.WhatToDo is null;
         return drift.Id != Catalogue.FleetUnknown.Id && !_nodes.Exists(node => node.Update.Length > 0);
     }
-
-    private bool IsQuarantineExplained(string patch) => report.Summary.Contains(patch, StringComparison.Ordinal)
-        && report.Summary.Contains("quarantined", StringComparison.Ordinal);
 
     private static string Duration(TimeSpan time) =>
         time.TotalSeconds < 10 ? $"{time.TotalSeconds:0} s" : TimeText.Duration(time);

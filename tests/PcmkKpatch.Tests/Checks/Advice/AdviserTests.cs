@@ -287,7 +287,7 @@ public sealed partial class AdviserTests
         Says(With(s_own), "n1 has an unfinished run but no worker", StartWorker, run);
         Says(s_cluster, "n1 has an unfinished run but no worker", StartWorker, run);
         Says(s_cluster with { InOurStandby = ["n1"] }, "n1 has an unfinished run but no worker", StartWorker, run);
-        Says(s_cluster, "n1: the journal is damaged", StartWorker, damaged);
+        Says(s_cluster, "n1 has an unfinished run but no worker", StartWorker, damaged);
         Says(With(s_own), "n1 still counts as being in a run, but has none", "pcmk-kpatch abort");
         Says(s_cluster, "no node is being patched", null, waiting);
         Says(With(s_own), "the worker keeps crashing: oops$", "^end the standby$", crashing);
