@@ -143,15 +143,13 @@ internal static class Ending
     {
         var here = world.Cluster.Resources.FindWanted(partition).Where(one => node.Carries(one.Id)).ToList();
         return here.Count > 0 && !world.Options.Shared && !partition.Cib.StandbyOf(node.Name).IsPrevented
-            && node.Disk.Journal!.Verdict != Verdict.JournalLost
-            && !node.Disk.Journal.WhyServicesStay.Contains("s: still active here: ", StringComparison.Ordinal)
+            && node.Disk.Journal!.Verdict != Verdict.JournalLost && !node.WasSlowToDrain
             && here.TrueForAll(one => partition.Members.Exists(
                 other => other != node && SimResources.MayStart(partition, other, one)));
     }
 
     // The disk is full, and more services run than when the token was taken. No drain begins without its journal.
-    private static bool WaitsForRoom(SimNode node) =>
-        node.Runtime.RequiredAction?.Contains("run.journal: ", StringComparison.Ordinal) == true;
+    private static bool WaitsForRoom(SimNode node) => node.Disk.HasRefusedJournal;
 
     // Law 12: the probation continues while another node is still to get the patch. Only the agent starts the worker
     // that ends it. A node without the agent publishes nothing, so nobody can know that it has the patch already.

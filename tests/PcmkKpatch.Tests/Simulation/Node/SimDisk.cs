@@ -21,6 +21,9 @@ internal sealed class SimDisk
     /// <summary>How many resources fit in the journal: as many as were written before the token was taken.</summary>
     public int JournalCapacity { get; set; }
 
+    /// <summary>The last journal did not fit.</summary>
+    public bool HasRefusedJournal { get; set; }
+
     public Run? Last { get; set; }
 
     /// <summary>The runs that have ended, the newest first.</summary>

@@ -271,6 +271,19 @@ internal sealed partial class SimNode
         return null;
     }
 
+    /// <summary>A service still ran here when its last drain should have ended.</summary>
+    public bool WasSlowToDrain { get; private set; }
+
+    /// <summary>Our standby is about to be set.</summary>
+    public void WatchDrain()
+    {
+        if (Partition?.Cib.StandbyOf(Name).IsOurs != false)
+            return;
+        WasSlowToDrain = false;
+        After(_world.Policy.DrainTimeout, () =>
+            WasSlowToDrain |= Partition?.Cib.StandbyOf(Name).IsOurs == true && Running.Count > 0);
+    }
+
     /// <summary>Boots after a while, unless its power is cut again before that.</summary>
     public void BootLater(TimeSpan delay)
     {

@@ -71,6 +71,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
     void ICluster.SetStandby() => Call("Cluster.SetStandby", () =>
     {
         world.Laws.StandbyAsked(node, set: true);
+        node.WatchDrain();
         world.Cluster.WriteStandby(node, Standby.OurValue);
     });
 
@@ -247,7 +248,8 @@ internal sealed partial class SimPorts(World world, SimNode node)
         // The disk may be full. Only the space that was used before the token was taken is guaranteed.
         if (run.Phase == Phase.Acquire)
             node.Disk.JournalCapacity = Math.Max(node.Disk.JournalCapacity, run.ResourceBaseline.Count);
-        if (run.ResourceBaseline.Count > node.Disk.JournalCapacity)
+        node.Disk.HasRefusedJournal = run.ResourceBaseline.Count > node.Disk.JournalCapacity;
+        if (node.Disk.HasRefusedJournal)
             throw new ToolFailedException("run.journal", null, "simulated: no room for so many resources");
         world.Laws.Journalled(node, run);
         node.Disk.Journal = run;
