@@ -105,6 +105,41 @@ public sealed class StructureTests
         Assert.That(knowing.Select(token => Where(token.Parent!)), Is.Empty);
     }
 
+    // ProgramOutputs only finds the references that it has made itself, and the trial's messages are a format.
+    [TestCase("src/", "ProgramOutputs.cs", "TrialMessages.cs")]
+    [TestCase("tests/PcmkKpatch.Tests/Simulation/")]
+    public void no_code_searches_a_sentence(string top, params string[] exempt)
+    {
+        string[] searches = ["Contains", "StartsWith", "EndsWith", "IndexOf", "LastIndexOf", "Split", "Replace"];
+        string[] sentences = ["why", "reason", "message", "remedy", "summary", "whattodo", "detail", "hint"];
+        bool IsSentence(SyntaxNode? value) => value?.GetLastToken().ValueText is { } name
+            && sentences.Any(word => name.StartsWith(word, StringComparison.OrdinalIgnoreCase)
+                && !name.Equals($"{word}s", StringComparison.OrdinalIgnoreCase));
+        static SyntaxNode? FindValue(SimpleNameSyntax method) => method.Parent switch
+        {
+            MemberAccessExpressionSyntax { Expression: PostfixUnaryExpressionSyntax known } => known.Operand,
+            MemberAccessExpressionSyntax access => access.Expression,
+            _ => method.FirstAncestorOrSelf<ConditionalAccessExpressionSyntax>()?.Expression,
+        };
+        var searching = s_code
+            .Where(tree => tree.FilePath.StartsWith(top) && !tree.FilePath.Contains($"/{Stored}/"))
+            .Where(tree => !exempt.Contains(Path.GetFileName(tree.FilePath)))
+            .SelectMany(tree => tree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>())
+            .Where(method => searches.Contains(method.Identifier.Text) && IsSentence(FindValue(method)));
+
+        Assert.That(searching.Select(Where), Is.Empty);
+    }
+
+    // Departure only estimates a time. And a node that is lost has no report any more.
+    [Test]
+    public void a_run_decides_nothing_by_the_history() => Assert.That(
+        s_code.Where(tree => tree.FilePath.Split('/') is ["src", _, "Steps" or "Changes" or "Rollout", ..]
+                or [.., "TrialPlanner.cs"])
+            .Where(tree => tree.GetRoot().DescendantTokens()
+                .Any(token => token.Text is nameof(NodeHistory) or nameof(ITrials.ReadHistories)))
+            .Select(tree => Path.GetFileName(tree.FilePath)),
+        Is.EquivalentTo((string[])["Departure.cs", "LostNodes.cs"]));
+
     [Test]
     public void what_any_work_needs_names_no_change()
     {

@@ -64,13 +64,13 @@ internal static class Dnf
 
     private static string FindReason(ToolAnswer answer)
     {
-        var message = answer.Message;
-        if (answer.ExitCode == Locked && message.FindNumberAfter(" already locked by ") is { } process)
+        var printed = answer.Message;
+        if (answer.ExitCode == Locked && printed.FindNumberAfter(" already locked by ") is { } process)
             return DescribeLock(process);
-        if (message.Contains("can't create transaction lock"))
+        if (printed.Contains("can't create transaction lock"))
             return "another program is changing the rpm database";
         // The notes before dnf's own "Error" are about other things.
-        return message.Edit(all => all[Math.Max(0, all.IndexOf("Error:", StringComparison.Ordinal))..])
+        return printed.Edit(all => all[Math.Max(0, all.IndexOf("Error:", StringComparison.Ordinal))..])
             .KeepError("dnf");
     }
 }

@@ -128,9 +128,7 @@ public sealed record NodeState(string Word, string Cause = "", string Text = "")
     {
         if (run.Verdict.IsSuccessOrRehearsed())
             return new NodeState(run.Verdict.Word());
-        // The reason names the issue, too.
-        var reason = run.Reason.Replace($" ({run.RefusedBy})", "", StringComparison.Ordinal);
-        return new NodeState(run.Verdict.Word(), run.RefusedBy ?? "", reason);
+        return new NodeState(run.Verdict.Word(), run.RefusedBy ?? "", Stored.JoinedText.ReadReason(run));
     }
 
     /// <summary>The value of the attribute. A long text is cut.</summary>
