@@ -107,7 +107,7 @@ internal static class Paths
     /// <summary>The node attributes as they were last published.</summary>
     public const string Published = Runtime + "/published";
 
-    /// <summary>The process id of attrd, and the report that it has got last.</summary>
+    /// <summary>The process id of attrd, the report that it has got last, and the outline of that.</summary>
     public const string SentReport = Runtime + "/report";
 
     /// <summary>A hash of each published history that is copied to <see cref="Summaries"/>.</summary>

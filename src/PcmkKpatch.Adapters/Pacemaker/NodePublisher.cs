@@ -14,6 +14,8 @@ internal sealed class NodePublisher(IHost host) : IPublisher
 
     public NodeReport? ReadKeptReport() => ReportAttribute.ReadKept();
 
+    public bool HasReported(string outline) => ReportAttribute.HasSent(outline);
+
     public void PublishReport(NodeReport report) => ReportAttribute.Publish(report);
 
     public void Forget()

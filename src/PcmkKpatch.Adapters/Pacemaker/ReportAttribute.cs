@@ -12,28 +12,31 @@ internal static class ReportAttribute
     private const string Daemon = "pacemaker-attrd";
 
     public static NodeReport? ReadSent() =>
-        ReadNote() is [_, var text] && !IsDaemonRestarted() ? NodeReport.Parse(text) : null;
+        ReadNote() is [var daemon, var text, _] && !HasEnded(daemon) ? NodeReport.Parse(text) : null;
+
+    public static bool HasSent(string outline) =>
+        ReadNote() is [var daemon, _, var sent] && sent == $"{ThisProgram.Version} {outline}" && !HasEnded(daemon);
 
     public static NodeReport? ReadKept() => NodeReport.Parse(Files.ReadIfThere(Paths.Report, Files.ReadSmall) ?? "");
 
     public static void Publish(NodeReport report)
     {
         Keep(report);
-        if (IsDaemonRestarted())
+        if (ReadNote() is [var former, ..] && HasEnded(former))
         {
             NodeAttributes.Forget();
             Forget();
         }
 
         var (text, note) = ((report with { Product = ThisProgram.Version }).Text, ReadNote());
-        if (note is [_, var sent] && sent == text)
+        if (note is [_, var sent, _] && sent == text)
             return;
-        var daemon = note is [var known, _] ? known : FindDaemon();
+        var daemon = note is [var known, _, _] ? known : FindDaemon();
         // attrd may take the value even if the tool fails.
         Forget();
         NodeAttributes.PublishPrivately(AttributeNames.Report, text);
         // Without this note, the next call publishes it again.
-        _ = Attempt.Run(() => Files.Write(Paths.SentReport, $"{daemon}\n{text}"));
+        _ = Attempt.Run(() => Files.Write(Paths.SentReport, $"{daemon}\n{text}\n{ThisProgram.Version} {report.Outline}"));
     }
 
     public static void Forget()
@@ -52,8 +55,7 @@ internal static class ReportAttribute
     }
 
     // An attribute daemon that is restarted has lost all attributes of its node. No probe follows.
-    private static bool IsDaemonRestarted() =>
-        ReadNote() is [var id and not "0", _] && new NodeProcess(id).Name != Daemon;
+    private static bool HasEnded(string daemon) => daemon != "0" && new NodeProcess(daemon).Name != Daemon;
 
     private static string[]? ReadNote() => Files.ReadIfThere(Paths.SentReport, Files.ReadSmall)?.Split('\n');
 

@@ -56,6 +56,14 @@ public sealed record NodeReport(Possession Has)
         + $"returned={(Returned is { } time ? CibText.Of(time) : "")} getting={CibText.Pairs(ListGetting())} "
         + $"due={CibText.List(ListDue())} {Doing.Text}{(Tried is null ? "" : $" {Tried.Text(MostNames)}")}";
 
+    /// <summary>All that can change while no worker runs. Null if the report is that of a worker at work.</summary>
+    public string? Outline => Getting is null && Doing is Activity.Idle ? OutlineOf(Has, Due) : null;
+
+    /// <summary>The <see cref="Outline"/> that the agent would report now. Null during a patch transition.</summary>
+    public static string? OutlineOf(KernelView kernel, DueKinds due) => kernel.Patches.Any(patch => patch.InTransition)
+        ? null
+        : OutlineOf(new Possession(kernel.Release, kernel.NamesInForce), due);
+
     /// <summary>The node has that, or is getting it.</summary>
     public bool MayHave(TrialSubject subject) => Has.Includes(subject) || Getting?.Covers(subject) == true;
 
@@ -90,6 +98,9 @@ public sealed record NodeReport(Possession Has)
             Product = words.Text("product") ?? "",
         };
     }
+
+    private static string OutlineOf(Possession has, DueKinds? due) =>
+        $"{has.Kernel} {(int?)due ?? -1} {string.Join(' ', has.Patches)}";
 
     private static string YesOrNo(bool value) => value ? "yes" : "no";
 

@@ -120,7 +120,10 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
     // Returns false if only a worker can make the report: it can read the records of the runs.
     private bool Publish(MonitorView seen)
     {
-        var isKept = PublishReport(() => seen.Kernel, OwnReport.KindsOf(seen.Due.Where(one => one.Unusable is null)));
+        var due = OwnReport.KindsOf(seen.Due.Where(one => one.Unusable is null));
+        // To read a whole report and write it again would make each monitor slower.
+        bool IsReported() => NodeReport.OutlineOf(seen.Kernel, due) is { } outline && publisher.HasReported(outline);
+        var isKept = Fact.IsTrue(IsReported) || PublishReport(() => seen.Kernel, due);
         var rehearsed = seen.Rehearsals is { } done ? RehearsalOutcome.TextToPublish(done, seen.Cib.Rehearsal) : null;
         try
         {

@@ -34,6 +34,9 @@ public interface IPublisher
     /// <summary>What <see cref="NodeReport.Lasting"/> was in the last report. Null if there is none.</summary>
     NodeReport? ReadKeptReport();
 
+    /// <summary>The report that the cluster has from this version has that <see cref="NodeReport.Outline"/>.</summary>
+    bool HasReported(string outline);
+
     /// <inheritdoc cref="IReports.Publish"/>
     void PublishReport(NodeReport report);
 

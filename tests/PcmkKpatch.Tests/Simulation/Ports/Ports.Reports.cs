@@ -18,6 +18,9 @@ internal sealed partial class SimPorts : IReports
 
     NodeReport? IPublisher.ReadKeptReport() => node.Report.Kept;
 
+    bool IPublisher.HasReported(string outline) =>
+        node.Runtime.SentReport?.Report is { } sent && (sent.Product, sent.Outline) == (node.Version, outline);
+
     void IPublisher.PublishReport(NodeReport report) => ((IReports)this).Publish(report);
 
     void IReports.Publish(NodeReport report)
