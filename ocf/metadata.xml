@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
-<resource-agent name="kpatch" version="0.3.0">
+<resource-agent name="kpatch" version="0.4.0">
   <version>1.1</version>
   <longdesc lang="en">
 Loads kernel live patches (kpatch) on the nodes of the cluster, one node at a time.

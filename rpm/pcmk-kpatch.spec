@@ -238,6 +238,11 @@ fi
 %{debugdir}
 
 %changelog
+* Sun Jan 10 2027 The pcmk-kpatch authors - 0.4.0-1
+- While a primary is on trial, its replica runs on an unchanged node.
+- "status", "plan" and "check" give the same advice.
+- Read "What you must do" in the changelog before you upgrade.
+
 * Sat Jan 09 2027 The pcmk-kpatch authors - 0.3.0-1
 - A primary is only drained if a replica has its data, and a node is only
   rebooted if it can come back. Each service has its own trial.
