@@ -1,3 +1,5 @@
+using PcmkKpatch.Tests;
+
 namespace PcmkKpatch.ToolTests.Published;
 
 /// <summary>What the token says for and against a rollout.</summary>
@@ -13,6 +15,27 @@ internal sealed partial class PlanTests
             Plan().Output,
             Does.Match("\nn2: .*; a patch is due ").And.Contain("(token.halted)\n  To do ")
                 .And.Not.Contain("plan.unknown"));
+    }
+
+    [Test]
+    public void after_an_update_has_halted_plan_says_what_status_says()
+    {
+        var now = DateTimeOffset.UtcNow;
+        var request = new UpdateRequest { Id = "u1", Kernel = "2", Nodes = ["n1", "n2", "n3"], By = "a", Since = now };
+        var run = Views.Run with
+        {
+            Node = "n3",
+            Verdict = Verdict.RebootFailed,
+            Reason = "oops",
+            Changes = [new InstallPackages(request.Id, 1, HasPacemaker: false)],
+            Ended = now,
+        };
+        _cib.Token = Token.Halted("n3", run.Id, "b", now, run.Reason).Text;
+        _cib.SetProperty(CibUpdates.Id, request.Text);
+        _cib.SetProperty(CibAdmin.HistoryPrefix + "n3", NodeHistory.Text("n3", [run]));
+
+        Assert.That(_box.Verb("status").Output, Does.Contain("pcmk-kpatch update --cancel"));
+        Assert.That(Plan().Output, Does.Contain("pcmk-kpatch update --cancel"));
     }
 
     [Test]
