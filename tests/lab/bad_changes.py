@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from contextlib import contextmanager
 
 from clusters import brought_up
@@ -83,11 +84,19 @@ class BadChanges(Updates):
                         "systemctl enable --now bad-change", stdin=script.replace("CONDITION", condition))
 
     def paste_to_do(self, index: int) -> str:
-        """Types the command at the end of To do at a terminal, and answers its question."""
-        command = self.status(index)["what_to_do"].rpartition(": ")[2]
-        shown = self.lab.on(index, ["script", "--quiet", "--return", "--command", command, "/dev/null"], stdin="y\n", timeout=600).stdout
+        """Pastes each command of To do into a terminal, and answers its question. Returns all that they have shown."""
+        to_do = re.search(r"^To do .*(\n {9}.*)*", self.text(index).stdout, re.M)[0].replace("To do", "     ", 1).replace("\\\n", "")
+        shown = "".join(self.lab.on(index, ["env", "PAGER=cat", "script", "--quiet", "--return", "--command", command, "/dev/null"],
+                                    stdin="y\n", timeout=600).stdout for command in re.findall(r"^ {11}(\S.*)", to_do, re.M))
         print(shown)
         return " ".join(shown.split())
+
+    def wait_whole(self) -> None:
+        """Waits until all nodes are in service, and none of them has anything for you to do."""
+        self.wait_done()
+        self.lab.wait_until("status says that all is well",
+                            lambda: all(self.lab.on(index, ["pcmk-kpatch", "status"], check=False).ok for index in self.rollout.nodes))
+        assert all(self.runs_on(name) for name in ("site", "mail", "db"))
 
     def harmed(self) -> list:
         return [index for index in self.rollout.nodes if (self.lab.disk(index) / "var/log/harm").exists()]
@@ -140,8 +149,8 @@ def prepared(lab: Lab):
 
 
 @contextmanager
-def cluster(nodes: int):
-    with brought_up(nodes=nodes) as lab, prepared(lab) as changes:
+def cluster(nodes: int, **options):
+    with brought_up(nodes=nodes, **options) as lab, prepared(lab) as changes:
         for index in changes.rollout.nodes:
             lab.on(index, LET_HANG)
         lab.on(1, ["pcs", "resource", "update", "db", f"state={STATE}"])

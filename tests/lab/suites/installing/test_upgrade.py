@@ -1,11 +1,12 @@
 """A cluster with the real package of the last release is upgraded node by node, in the middle of a run. That run ends, old
-and new nodes finish a rollout together, and nothing that was stored is lost. The tests continue each other."""
+and new nodes finish a rollout together, and nothing that was stored is lost. The tests of `updates` continue each other."""
 
 import json
 import subprocess
 
 import pytest
 
+from bad_changes import DIE, STRIKES, cluster
 from clusters import brought_up, install
 from nodelab.inside import CHECKOUT
 from nodelab.places import state_folder
@@ -17,14 +18,19 @@ PROGRAM = "/usr/libexec/pcmk-kpatch/pcmk-kpatch"
 
 
 @pytest.fixture(scope="module")
-def updates():
+def released():
     folder = state_folder() / "releases"
     subprocess.run([CHECKOUT / "tests/build-commit", RELEASED, folder], check=True)
+    return folder / f"{RELEASED}.deb"
+
+
+@pytest.fixture(scope="module")
+def updates(released):
     repository = SignedRepository()
     with brought_up(product=None) as lab:
         updates = Updates(Rollout(lab), repository)
         for index in updates.rollout.nodes:
-            install(lab, index, folder / f"{RELEASED}.deb")
+            install(lab, index, released)
         updates.prepare(repository.program("app", 1))
         updates.rollout.define(retry_delay="1s", soak="1s", probation="0s", order="node1,node2,node3")
         yield updates
@@ -41,6 +47,26 @@ def runs(lab, index: int) -> list:
     """The runs of all nodes that were not only postponed, as that node reports them."""
     report = json.loads(lab.on(index, ["pcmk-kpatch", "report", "--json", "--since", "1d"]).stdout)
     return [(run["node"], run["id"], run["verdict"]) for entry in report["rollouts"] for run in entry["runs"] if run["verdict"] != "refused"]
+
+
+def test_two_nodes_are_upgraded_while_one_is_parked(released):
+    with cluster(nodes=2, product=None) as changes:
+        rollout, lab = changes.rollout, changes.lab
+        for index in (1, 2):
+            install(lab, index, released)
+        changes.define(order="node1")
+        changes.place(site=2, mail=2, db=2)
+        changes.bad_update(2, STRIKES.replace("HARM", DIE))
+        assert changes.wait_parked() == 1
+
+        for index in (2, 1):
+            install(lab, index)
+            assert rollout.token().startswith("parked node=node1") and rollout.in_standby() == ["node1"] and changes.runs_on("db") == 2
+            assert all(changes.status(node)["what_to_do"].endswith(": pcmk-kpatch update --undo") for node in (1, 2))
+
+        changes.paste_to_do(2)
+        changes.wait_whole()
+        assert changes.versions("app") == ["1", "1"] and lab.fences() == []
 
 
 def test_the_new_program_continues_a_load_of_the_old_one(updates):
