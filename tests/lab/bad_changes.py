@@ -81,7 +81,7 @@ class BadChanges(Updates):
     def arm(self, script: str, condition: str) -> None:
         for index in self.rollout.nodes:
             self.lab.on(index, "cat >/usr/local/sbin/bad-change && chmod 755 /usr/local/sbin/bad-change && rm -f /var/log/harm && "
-                        "systemctl enable --now bad-change", stdin=script.replace("CONDITION", condition))
+                        "systemctl enable bad-change && systemctl restart bad-change", stdin=script.replace("CONDITION", condition))
 
     def paste_to_do(self, index: int) -> str:
         """Pastes each command of To do into a terminal, and answers its question. Returns all that they have shown."""
