@@ -130,10 +130,11 @@ public sealed partial class Adviser
         else if (View.Node(token.FailedNode!) is { Online: false } failed)
             steps.Insert(0, new Step.Start(failed.Name));
         // The reason of a node that has crashed with its patch says what follows from that.
-        var run = token.Failure!.Verdict == Verdict.NodeDown ? _seen.FindRun(token.Node, token.Run) : null;
+        var run = _seen.FindRun(token.Node, token.Run);
+        var build = run?.Verdict == Verdict.NodeDown.Word() ? run.Build : null;
         return new($"halted by {token.Node}: {reason ?? token.Reason}", steps)
         {
-            Quarantine = _seen.Quarantines.FirstOrDefault(bad => (bad.Node, bad.Build) == (token.Node, run?.Build)),
+            Quarantine = _seen.Quarantines.FirstOrDefault(bad => (bad.Node, bad.Build) == (token.Node, build)),
         };
     }
 
