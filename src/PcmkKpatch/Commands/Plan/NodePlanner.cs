@@ -121,6 +121,13 @@ internal sealed class NodePlanner(
     public static IReadOnlyList<Issue> AtLevel(GateLevel level, GateLevels levels, IEnumerable<Issue> issues) =>
         [.. issues.Where(issue => levels.LevelOf(issue) == level).Select(levels.Weigh).OfType<Issue>().Distinct()];
 
+    private string DescribeSilence(NodePlan plan) => plan.State switch
+    {
+        null => "it does not publish its state",
+        _ when Reports.Of(plan.Name) is null => "its report is missing",
+        var state => state,
+    };
+
     // Adds what every node can find out about that one.
     private NodePlan Complete(NodePlan plan, NodeView node, List<Issue> issues)
     {
@@ -230,7 +237,7 @@ internal sealed class NodePlanner(
         if (state.ActionRequired && state.IsDue is null && !_isNewRequest)
             issues.Add(PublishedWork.WithRemedy(Catalogue.PlanActionRequired.With(plan.Name, plan.State!), node));
         else if (plan.Due is null && !_isRehearsal)
-            issues.Add(Catalogue.PlanUnknown.With(plan.Name, plan.State ?? "it does not publish its state"));
+            issues.Add(Catalogue.PlanUnknown.With(plan.Name, DescribeSilence(plan)));
         if (_isNewRequest && Published.TryGetValue(node.Name, out var own))
             issues.AddRange(PublishedWork.FindInSetup(own).Select(issue => WithAge(issue, node, own)));
         // "check" shows all that the node has found.
