@@ -1,7 +1,7 @@
 namespace PcmkKpatch.Core.Service;
 
 /// <summary>Keeps the node's <see cref="NodeReport"/> true while the worker runs.</summary>
-internal sealed class WorkerReport(NodePorts ports)
+public sealed class WorkerReport(NodePorts ports)
 {
     // There may be a hundred files, and only this process adds one.
     private IReadOnlyList<Run>? _ended;

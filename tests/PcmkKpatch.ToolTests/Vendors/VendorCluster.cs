@@ -12,6 +12,8 @@ internal sealed class VendorCluster : IDisposable
 {
     private readonly World _world;
     private readonly Dictionary<string, NodePorts> _ports = [];
+    private readonly Dictionary<string, WorkerReport> _reporters = [];
+    private readonly Dictionary<string, NodeReport> _reports = [];
     private readonly Dictionary<string, StepResult> _steps = [];
     private readonly Dictionary<string, object?> _answers = [];
     private readonly Dictionary<string, string> _messages = [];
@@ -31,12 +33,14 @@ internal sealed class VendorCluster : IDisposable
         {
             node.ClockError = DateTimeOffset.UtcNow - _world.MomentOn(node).Wall;
             _ports[node.Name] = Connect(node);
+            _reporters[node.Name] = new(_ports[node.Name]);
         }
 
         Agents = new VendorAgents(Cib, () => Now.Wall);
         WriteTools();
         BringToRest();
         _world.Nodes.ForEach(node => Publish(node, NodeState.Idle));
+        _world.Nodes.ForEach(node => _reporters[node.Name].Publish(new(Run: null, After: null, ""), running: null));
     }
 
     public CibFile Cib { get; }
@@ -120,6 +124,7 @@ internal sealed class VendorCluster : IDisposable
         else if (step.ActionRequired)
             Complaint ??= step.Message;
         BringToRest();
+        _reporters[node.Name].Publish(step, step.Run is { Phase: not Phase.Acquire } run ? new(run.Phase) : null);
         if (step.State is { } state)
             Publish(node, state);
     }
@@ -182,6 +187,11 @@ internal sealed class VendorCluster : IDisposable
             Updates = Port.With(own.Updates, ("Read", () => (UpdateRequest?)null), ("Publish", Ignore)),
             Halts = Port.With(
                 own.Halts, ("Publish", Ignore), ("ReadResumed", () => Array.Empty<string>())),
+            Reports = Port.With(
+                own.Reports,
+                ("ReadAll", () => _reports.ToDictionary(one => one.Key, one => one.Value.Text)),
+                ("ReadSent", () => _reports.GetValueOrDefault(node.Name)),
+                ("Publish", (NodeReport report) => _reports[node.Name] = report)),
             Trials = Port.With(
                 trials,
                 ("ReadMessages", () => Nodes.Where(one => one.TrialMessage.Length > 0)

@@ -248,7 +248,7 @@ internal sealed class HoldVerbTests : IDisposable
         Assert.That(
             text.Output,
             Does.Contain("\n         n2 until 2035-12-01 06:00 UTC by anna: firmware\n")
-                .And.Contain("\nHeld     every node by root\n").And.Match("n2 .*drain\n(?s:.*)n2: db is active\n"));
+                .And.Contain("\nHeld     every node by root\n").And.Match("n2 .*draining\n(?s:.*)n2: db is active\n"));
         Assert.That(
             Holds(Status("--json")),
             Is.EquivalentTo(

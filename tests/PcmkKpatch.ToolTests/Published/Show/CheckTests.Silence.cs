@@ -62,12 +62,23 @@ internal sealed partial class CheckTests
         var findings = new NodeFindings(DateTimeOffset.UtcNow, found).Text;
         _cib.Token = null;
         Want("allow_stranded=pinned\npatch=package\n");
-        _box.Tool(
-            "attrd_updater",
+        HaveAttributes(
             $"""
             case $* in *kpatch-findings*) echo >>/run/asked;; *) exit 6;; esac
             [ $(wc -l </run/asked) -gt {silentAnswers} ] || exit 6
             for node in n2 n3; do echo "name=\"kpatch-findings\" host=\"$node\" value=\"{findings}\""; done
+            """);
+    }
+
+    // Each node reports that nothing is due. The script answers all other questions.
+    private void HaveAttributes(string script)
+    {
+        var report = new NodeReport(new Possession(Release, [])) { Due = DueKinds.None, Product = ThisProgram.Version };
+        _box.Tool("attrd_updater", $"""
+            case $* in *kpatch-report*)
+                printf 'name="kpatch-report" host="%s" value="{report.Text}"\n' n1 n2 n3; exit
+            esac
+            {script}
             """);
     }
 }

@@ -26,6 +26,7 @@ internal sealed partial class CheckTests : IDisposable
         _box.Dc("S_IDLE");
         _box.Tool("corosync-cmapctl", "echo 'runtime.config.totem.token (u32) = 3650'");
         _box.Tool("timedatectl", "echo yes");
+        HaveAttributes("exit 78");
         _box.Tool("kpatch", "echo 0.9.10");
         _box.Tool(
             "systemctl",
@@ -100,8 +101,7 @@ internal sealed partial class CheckTests : IDisposable
         static string Found(params Issue[] issues) => new NodeFindings(DateTimeOffset.UtcNow, issues).Text;
         var disk = Catalogue.DiskSpace.With(12, "/var", 64);
         var kpatch = Catalogue.KpatchMissing.With() with { Severity = Severity.Note };
-        _box.Tool(
-            "attrd_updater",
+        HaveAttributes(
             $"""
             case $* in *kpatch-findings*) ;; *) exit 6;; esac
             echo 'name="kpatch-findings" host="n2" value="{Found(disk, kpatch)}"'
@@ -261,6 +261,7 @@ internal sealed partial class CheckTests : IDisposable
     [Test]
     public void check_reports_differences_between_nodes()
     {
+        _box.Tool("attrd_updater", "exit 78");
         _cib.Publish("n2", ("kpatch-kernel", "5.14.0-1"), ("kpatch-product", "0.0.1"));
         _cib.Unpublish("n3");
         Assert.That(
