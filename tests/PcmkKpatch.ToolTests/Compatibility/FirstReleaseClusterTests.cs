@@ -4,6 +4,7 @@ using PcmkKpatch.ToolTests.Support;
 namespace PcmkKpatch.ToolTests.Compatibility;
 
 /// <summary>Each state in which the first release has left a node of a real cluster, and its CIB.</summary>
+[Category("Long")]
 internal sealed class FirstReleaseClusterTests
 {
     private static IEnumerable<ReleasedSample> First => ReleasedSample.Of("ea0d886");
@@ -11,6 +12,7 @@ internal sealed class FirstReleaseClusterTests
     private static IEnumerable<ReleasedSample> All => ReleasedSample.Commits.SelectMany(ReleasedSample.Of);
 
     [TestCaseSource(nameof(First))]
+    [Category("Gate")]
     public void every_file_can_be_read(ReleasedSample sample)
     {
         using var folder = new TempFolder();

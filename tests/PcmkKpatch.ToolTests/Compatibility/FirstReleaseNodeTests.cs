@@ -7,6 +7,7 @@ namespace PcmkKpatch.ToolTests.Compatibility;
 /// <summary>The published programs on a node that the first release has left.</summary>
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 internal sealed class FirstReleaseNodeTests : IDisposable
 {
     private const string Crashed = "66fe4fbb701dac77afb0e895242e4be0e23549f7";
@@ -22,6 +23,7 @@ internal sealed class FirstReleaseNodeTests : IDisposable
     public void Dispose() => _box.Dispose();
 
     [Test]
+    [Category("Gate")]
     public void the_agent_still_runs_after_the_upgrade_and_starts_the_worker()
     {
         _box.Lay(_box.Runtime("wanted"), "patch=installed\n");

@@ -4,6 +4,7 @@ using static PcmkKpatch.ToolTests.Compatibility.FirstReleaseSamples;
 namespace PcmkKpatch.ToolTests.Compatibility;
 
 /// <summary>The properties of the first release, with the real cibadmin.</summary>
+[Category("Long")]
 internal sealed class FirstReleaseSetTests
 {
     private const string History = "pcmk-kpatch-history-node2";
@@ -22,6 +23,7 @@ internal sealed class FirstReleaseSetTests
     [TestCase("token held to rehearse", TokenState.Held)]
     [TestCase("token parked", TokenState.Parked)]
     [TestCase("token halted", TokenState.Halted)]
+    [Category("Gate")]
     public void every_reader_finds_the_token(string name, TokenState state)
     {
         AddSet(Text(name));

@@ -3,6 +3,7 @@ using PcmkKpatch.ToolTests.Support;
 namespace PcmkKpatch.ToolTests.Host;
 
 /// <summary>Each step from the boot loader to Pacemaker. test_boot.py asks a real systemd.</summary>
+[Category("Long")]
 public sealed class BootPathTests
 {
     private const string Config = "/boot/grub/grub.cfg";
@@ -30,6 +31,7 @@ public sealed class BootPathTests
     [TestCase($"rm /boot/vmlinuz-{BootNode.Kernel}", "reboot.kernel-incomplete")]
     [TestCase($"rm {Initramfs}", "reboot.kernel-incomplete")]
     [TestCase($"truncate --size 100K {Initramfs}", "reboot.kernel-incomplete")]
+    [Category("Gate")]
     public void the_loader_must_start_a_kernel_without_a_question(string change, string ids) => BootNode.Run(node =>
     {
         node.Do(change);

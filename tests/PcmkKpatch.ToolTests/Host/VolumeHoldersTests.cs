@@ -3,6 +3,7 @@ using PcmkKpatch.ToolTests.Support;
 namespace PcmkKpatch.ToolTests.Host;
 
 /// <summary>A real volume, real mount namespaces, and the real Filesystem agent.</summary>
+[Category("Long")]
 public sealed class VolumeHoldersTests
 {
     private const string Private = "unshare --mount --propagation private";
@@ -45,6 +46,7 @@ public sealed class VolumeHoldersTests
     [TestCase(Slave, "mount --rbind /run /mnt", false)]
     [TestCase(Slave, "mount --bind /run/data /mnt", true)]
     [TestCase(Slave, "mount -t tmpfs tmpfs /run/data/folder", true)]
+    [Category("Gate")]
     public void a_volume_counts_as_held_if_it_outlives_the_stop_of_the_agent(string space, string work, bool isHeld) =>
         WithVolume(() =>
         {

@@ -6,6 +6,7 @@ namespace PcmkKpatch.ToolTests.Livepatch;
 /// Can the reboot wait? With the real rpm, two kernels and a live patch, which have the changelogs of RHEL's packages.
 /// </summary>
 [Parallelizable(ParallelScope.All)]
+[Category("Long")]
 internal sealed class ChangelogsTests
 {
     private const string Newer = "5.14.0-362.18.1.el9_3.x86_64";
@@ -13,6 +14,7 @@ internal sealed class ChangelogsTests
     private static readonly DateOnly s_today = new(2024, 2, 1);
 
     [Test]
+    [Category("Gate")]
     public void the_open_cves_are_those_that_neither_the_kernel_nor_its_live_patch_fixes() => Run(() =>
     {
         var patched = Check("kpatch_5_14_0_362_8_1_1_3");

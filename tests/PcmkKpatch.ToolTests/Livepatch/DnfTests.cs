@@ -4,11 +4,13 @@ namespace PcmkKpatch.ToolTests.Livepatch;
 
 /// <summary>What the repositories offer, with the real dnf.</summary>
 [Parallelizable(ParallelScope.All)]
+[Category("Long")]
 internal sealed class DnfTests
 {
     private const string Other = "5.14.0-427.13.1.el9_4.x86_64";
 
     [Test]
+    [Category("Gate")]
     public void each_package_of_live_patches_is_listed_once_with_its_kernel() => PackageNode.Run([], [], node =>
     {
         Assert.That(ListPatches(), Is.Empty);

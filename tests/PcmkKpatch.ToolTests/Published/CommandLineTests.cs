@@ -8,6 +8,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// </summary>
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 internal sealed class CommandLineTests : IDisposable
 {
     private static readonly string[] s_asNobody = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"];
@@ -19,6 +20,7 @@ internal sealed class CommandLineTests : IDisposable
     [TestCase("xyzzy", "unknown command 'xyzzy'")]
     [TestCase("status --jsn", "unknown option '--jsn'; did you mean: --json")]
     [TestCase("--json status", "write --json after status")]
+    [Category("Gate")]
     public void a_typo_is_reported_with_the_nearest_command(string words, string says)
     {
         var answer = _box.Verb(words.Split(' '));

@@ -8,6 +8,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// <summary>What start, monitor and stop of the published binary do, leave, and never do.</summary>
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 internal sealed partial class AgentLifeTests : IDisposable
 {
     private const string Nothing =
@@ -17,6 +18,7 @@ internal sealed partial class AgentLifeTests : IDisposable
     public void Dispose() => _box.Dispose();
 
     [Test]
+    [Category("Gate")]
     public void a_start_starts_the_worker_as_a_systemd_service()
     {
         Assert.That(_box.Act("start").ExitCode, Is.Zero);

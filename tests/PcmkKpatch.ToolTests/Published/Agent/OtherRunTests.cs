@@ -9,6 +9,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// </summary>
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 internal sealed class OtherRunTests : IDisposable
 {
     private readonly Sandbox _box = new("forecast");
@@ -23,6 +24,7 @@ internal sealed class OtherRunTests : IDisposable
     public void Dispose() => _box.Dispose();
 
     [Test]
+    [Category("Gate")]
     public void status_names_a_service_that_only_starts_without_our_standby()
     {
         Drain("n1");

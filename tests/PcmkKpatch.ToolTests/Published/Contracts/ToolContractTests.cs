@@ -10,6 +10,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// </summary>
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 internal sealed partial class ToolContractTests
 {
     private const string NotConnected = "Transport endpoint is not connected";
@@ -27,6 +28,7 @@ internal sealed partial class ToolContractTests
     ];
 
     [TestCaseSource(nameof(Quorum))]
+    [Category("Gate")]
     public void an_unknown_quorum_is_an_error(Reply reply, bool? quorum) => WithTools(() =>
     {
         Install("crm_node", reply);

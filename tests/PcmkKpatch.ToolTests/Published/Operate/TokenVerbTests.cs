@@ -7,6 +7,7 @@ namespace PcmkKpatch.ToolTests.Published;
 /// </summary>
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Long")]
 internal sealed class TokenVerbTests : IDisposable
 {
     private const string Agent = "<clone id=\"kpatch-clone\"><primitive id=\"kpatch\" class=\"ocf\" provider=\"pcmk\" "
@@ -18,6 +19,7 @@ internal sealed class TokenVerbTests : IDisposable
     public void Dispose() => _box.Dispose();
 
     [Test]
+    [Category("Gate")]
     public void resume_creates_a_missing_token()
     {
         _box.Cib.Add("configuration/resources", Agent);

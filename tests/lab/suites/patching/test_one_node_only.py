@@ -253,7 +253,6 @@ def test_a_patch_that_crashes_under_load_never_reaches_the_second_node(rollout, 
     assert fenced(lab, began) == ["node1"]
 
 
-@pytest.mark.gate
 def test_the_second_node_loads_a_good_patch_after_the_first_has_carried_the_services(rollout):
     """Law 12. The trial costs time, but no interruption."""
     lab = rollout.lab

@@ -48,7 +48,6 @@ def debug_start(lab, index: int) -> str:
     return shown.stdout + shown.stderr
 
 
-@pytest.mark.gate
 def test_debug_start_follows_the_run_in_the_foreground(rollout):
     lab = rollout.lab
     lab.on(1, ["pcs", "resource", "disable", "kpatch-clone"])
@@ -130,7 +129,6 @@ def assert_in_service_and_halted(rollout, index, reason):
         rollout.monitor_result(i) == 190 for i in rollout.nodes if not rollout.patched(i)), 60)
 
 
-@pytest.mark.gate
 def test_a_refused_load_halts_the_rollout(rollout):
     lab = rollout.lab
     before = rollout.active()
@@ -149,7 +147,6 @@ def test_a_refused_load_halts_the_rollout(rollout):
             lab.kpatch(index, True)
 
 
-@pytest.mark.gate
 def test_a_node_that_loses_power_in_the_load_is_fenced_and_halts_the_rollout(rollout):
     lab = rollout.lab
     fences = len(lab.fences())
