@@ -35,8 +35,9 @@ internal static class ReportAttribute
         // attrd may take the value even if the tool fails.
         Forget();
         NodeAttributes.PublishPrivately(AttributeNames.Report, text);
+        var outline = $"{ThisProgram.Version} {report.Outline}";
         // Without this note, the next call publishes it again.
-        _ = Attempt.Run(() => Files.Write(Paths.SentReport, $"{daemon}\n{text}\n{ThisProgram.Version} {report.Outline}"));
+        _ = Attempt.Run(() => Files.Write(Paths.SentReport, $"{daemon}\n{text}\n{outline}"));
     }
 
     public static void Forget()
@@ -55,7 +56,8 @@ internal static class ReportAttribute
     }
 
     // An attribute daemon that is restarted has lost all attributes of its node. No probe follows.
-    private static bool HasEnded(string daemon) => daemon != "0" && new NodeProcess(daemon).Name != Daemon;
+    private static bool HasEnded(string daemon) => daemon != "0"
+        && !Fact.IsTrue(() => Files.ReadIfThere($"/proc/{daemon}/comm", Files.ReadSmall) == $"{Daemon}\n");
 
     private static string[]? ReadNote() => Files.ReadIfThere(Paths.SentReport, Files.ReadSmall)?.Split('\n');
 
