@@ -38,7 +38,7 @@ internal sealed class FrozenJournalTests
     };
 
     private static IEnumerable<TestCaseData> Stories => s_plots.Keys.Select(name =>
-        name is "patch" or "park" ? new TestCaseData(name) : new TestCaseData(name).SetCategory("Long"));
+        name is "patch" ? new TestCaseData(name) : new TestCaseData(name).SetCategory("Long"));
 
     [TestCaseSource(nameof(Stories))]
     public void each_frozen_journal_continues_to_its_end(string name)

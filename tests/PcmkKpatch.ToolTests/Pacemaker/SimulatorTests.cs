@@ -7,6 +7,7 @@ namespace PcmkKpatch.ToolTests.Pacemaker;
 /// Compares the simulator of the unit tests with the real tools: a standby must have the effect that Pacemaker's
 /// scheduler plans, and a change of the token the result that cibadmin reports.
 /// </summary>
+[Category("Long")]
 internal sealed class SimulatorTests
 {
     private const int Clusters = 40;

@@ -28,7 +28,6 @@ internal sealed partial class PlanTests
         0,
         "\nWarning  mine: locked together with other nodes. If n1 crashed ")]
     [TestCase("gates=dlm.drain=off\n", 0, null)]
-    [Category("Gate")]
     public void a_dlm_lockspace_refuses_a_run_without_a_drain(string gates, int exitCode, string? says)
     {
         _box.Mounts += MakeLockspace;

@@ -4,7 +4,6 @@ namespace PcmkKpatch.ToolTests.Published;
 internal sealed partial class PlanTests
 {
     [Test]
-    [Category("Gate")]
     public void what_another_node_has_found_in_its_patch_refuses_its_run()
     {
         var found = new NodeFindings(DateTimeOffset.UtcNow, [Catalogue.PatchUnsigned.With("a.ko", "lockdown")]);

@@ -4,7 +4,6 @@ namespace PcmkKpatch.ToolTests.Published;
 internal sealed partial class PlanTests
 {
     [Test]
-    [Category("Gate")]
     public void the_patch_is_planned_if_the_reboot_is_refused()
     {
         HaveRefusedReboot();

@@ -27,7 +27,6 @@ internal sealed partial class PlanTests
 
     [TestCase("")]
     [TestCase("drain=none\n")]
-    [Category("Gate")]
     public void two_nodes_with_a_fence_device_each_can_be_patched(string parameters)
     {
         HaveTwoNodes(parameters);

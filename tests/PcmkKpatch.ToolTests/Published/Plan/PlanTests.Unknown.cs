@@ -12,7 +12,6 @@ internal sealed partial class PlanTests
     [TestCase("crm_simulate", 2, "drain.forecast-unknown")]
     [TestCase("stonith_admin", 2, "fencing.unknown")]
     [TestCase("corosync-quorumtool", 2, "survivable.unknown")]
-    [Category("Gate")]
     public void a_failing_tool_refuses_the_run_with_one_finding(string tool, int exitCode, string id)
     {
         _box.Tool(tool, "echo '<oops' >&2; exit 70");
@@ -62,7 +61,6 @@ internal sealed partial class PlanTests
     }
 
     [Test]
-    [Category("Gate")]
     public void the_plan_runs_each_query_only_once()
     {
         foreach (var tool in (string[])
