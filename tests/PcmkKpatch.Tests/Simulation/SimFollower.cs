@@ -56,6 +56,9 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
     /// <summary>What he has read last.</summary>
     public string LastAdvice { get; private set; } = "none";
 
+    /// <summary>He has read last that a run is under way, and needs nothing.</summary>
+    public bool WaitsForRun { get; private set; }
+
     /// <summary>False if the cluster does not answer on that node.</summary>
     public bool Follow(SimNode here, SimNode? sentBy = null)
     {
@@ -64,11 +67,9 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
         var advice = advise(seen);
         LastAdvice = $"{here}: {advice.Summary}. To do: {Step.Join(advice.Steps)}";
         world.Trace.Note(world.Now, "admin", "status on", LastAdvice);
-        foreach (var step in advice.Steps)
+        WaitsForRun = advice.WhatToDo is null && seen.Token?.State == TokenState.Held;
+        foreach (var step in WaitsForRun ? [] : advice.Steps)
         {
-            // While a run is under way, he only acts if he must.
-            if (advice.WhatToDo is null && seen.Token?.State == TokenState.Held)
-                break;
             world.Laws.Mark($"step {step.GetType().Name}");
             if (Take(step, here, seen, sentBy) is { } refusal)
                 throw AdviceIsEnough.Breach(world, $"'{step}' is refused, because {refusal}. {LastAdvice}");

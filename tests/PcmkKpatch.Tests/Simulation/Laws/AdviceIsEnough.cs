@@ -6,18 +6,24 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 /// </summary>
 internal static class AdviceIsEnough
 {
+    private const int MostWaits = 20;
+
     /// <param name="world">The cluster, after the faults have stopped.</param>
     /// <param name="here">Where he is logged in. He only goes elsewhere if the cluster does not answer there.</param>
     /// <param name="advise">Null for the real adviser.</param>
     public static void Require(World world, SimNode here, Func<Situation, Advice>? advise = null)
     {
         var follower = new SimFollower(world, advise ?? Adviser.Advise);
-        for (var round = 0; round < 8 + (3 * world.Nodes.Count); round++)
+        var rounds = 8 + (3 * world.Nodes.Count);
+        for (var round = 0; round < rounds; round++)
         {
             world.Nodes.ForEach(world.Admin.FixCauses);
             if (world.RunUntil(() => Ending.AllPatched(world), TimeSpan.FromSeconds(2)))
                 return;
             _ = world.Nodes.Prepend(here).Any(node => follower.Follow(node));
+            // A run may take more than an hour before it counts as overdue. To wait for that is no try.
+            if (follower.WaitsForRun && round < MostWaits)
+                rounds++;
             Ending.Require(world);
             // A node that is out of the cluster counts as ended. He gives it some time before he looks again.
             if (round > 2)
