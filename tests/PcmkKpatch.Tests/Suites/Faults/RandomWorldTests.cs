@@ -57,10 +57,10 @@ public sealed class RandomWorldTests
             $"{world.Now} {world.PortCalls} {string.Join(", ", world.Laws.Marks.OrderBy(mark => mark.Key))}";
         var seeds = Enumerable.Range(1, (int)(Setting("PCMK_KPATCH_WORLDS") / 10 ?? Worlds / 10));
 
-        var different = seeds.Where(
+        var different = seeds.AsParallel().WithDegreeOfParallelism(2).Where(
             seed => Summarize(RandomWorld.Play(seed)) != Summarize(RandomWorld.Play(seed, blursWords: true)));
 
-        Assert.That(different, Is.Empty);
+        Assert.That(different.ToList(), Is.Empty);
     }
 
     [Test]
