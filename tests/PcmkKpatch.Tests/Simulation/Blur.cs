@@ -3,14 +3,14 @@ using System.Runtime.CompilerServices;
 namespace PcmkKpatch.Tests.Simulation;
 
 /// <summary>
-/// Replaces each reason and message by one meaningless word, on its way to another node, the agent or the adviser.
-/// A worker keeps its own words, because it compares them to see whether it must publish them again.
+/// Replaces the words of each reason and message by meaningless ones, on its way to another node, the agent or the
+/// adviser. A worker keeps its own words, because it compares them to see whether it must publish them again.
 /// </summary>
 internal sealed class Blur(bool isOn)
 {
-    // Different texts stay different, and an empty one stays empty.
-    public string Of(string text) => isOn && text.Length > 0
-        ? $"w{text.Aggregate(17UL, (hash, sign) => unchecked((hash * 31) + sign)):x}"
+    // Different texts stay different. Each keeps its length, because what is cut off is not published again.
+    public string Of(string text) => isOn
+        ? string.Concat(text.Select(sign => char.IsAsciiLetterLower(sign) ? (char)('a' + (sign % 26)) : sign))
         : text;
 
     /// <summary>Its text stays, so that it can be swapped.</summary>
