@@ -22,7 +22,7 @@ public static partial class Catalogue
         "replica.needed",
         "while {node} is drained, {resource} cannot commit: it needs {needed} of its replicas, and {left} would remain",
         "add a replica, or let the database commit with fewer. To accept that clients wait while each node is drained, "
-            + "add replica.needed=warn to gates: pcs resource update kpatch gates={gates}")
+            + "add replica.needed=warn to gates, and keep what is set there: pcs resource update kpatch gates={gates}")
     { IsSettable = true, ActionRequired = true };
 
     /// <summary>replica.unknown, if the tool does not say which replicas the primary waits for.</summary>
@@ -92,7 +92,8 @@ public static partial class Catalogue
         "{node} is part of the SAP HANA scale-out system {resource}: a standby stops the database of its whole site, "
             + "which on the primary site means an outage or a takeover. The agent also does not recognise our standby",
         "patch without a drain: pcs resource update kpatch drain=none rollback=. Or accept the risk: add "
-            + "hana.scale-out=warn to gates: pcs resource update kpatch gates={gates}. " + SeeHana)
+            + "hana.scale-out=warn to gates, and keep what is set there: pcs resource update kpatch gates={gates}. "
+            + SeeHana)
     { IsSettable = true, ActionRequired = true };
 
     public static readonly IssueKind HanaNoRegister = new(
