@@ -53,6 +53,9 @@ public static partial class Dates
         return why is null ? days[0] : null;
     }
 
+    /// <summary>Exports write a day as a moment: 2030-05-31T00:00:00Z. They mean the day as it is written.</summary>
+    public static string WithoutTime(string text) => TimeOfDay().Replace(text, "");
+
     /// <summary>2030-03-01, or 03-01 for every year.</summary>
     public static string Write(DateOnly day, bool isYearly = false) => day.ToString(isYearly ? "MM-dd" : "yyyy-MM-dd");
 
@@ -103,4 +106,9 @@ public static partial class Dates
 
     [GeneratedRegex("^[0-9]{1,2}[-/. ](?:[0-9]{1,2}|[A-Za-z]{3,9})[-/. ][0-9]{2}$")]
     private static partial Regex ShortYear();
+
+    [GeneratedRegex(
+        "(?<=[0-9])[T ][0-9]{1,2}(?::[0-9]{2}){1,2}(?:[.,][0-9]{1,9})?(?: ?[AP]M)?(?: ?(?:Z|UTC|[-+][0-9:]{2,5}))?$",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex TimeOfDay();
 }

@@ -114,7 +114,7 @@ public sealed class EndOfLife
             return $"{AdminText.Quote(name)} is no {kind}. Write its name as pcmk-kpatch status shows it";
         if (ReadDate(cells[2..], out var remarks) is not { } end)
         {
-            _ = Dates.Read(cells[2], out var problem);
+            _ = Dates.Read(Dates.WithoutTime(cells[2]), out var problem);
             return $"{problem}. Write for example 2027-05-31";
         }
 
@@ -139,7 +139,7 @@ public sealed class EndOfLife
         {
             rest = cells[count..];
             var text = string.Join(' ', cells[..count]);
-            if (text.Any(char.IsAsciiDigit) && Dates.Read(text, out _) is { } date)
+            if (text.Any(char.IsAsciiDigit) && Dates.Read(Dates.WithoutTime(text), out _) is { } date)
                 return date;
         }
 

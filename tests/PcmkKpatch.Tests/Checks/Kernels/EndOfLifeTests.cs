@@ -70,6 +70,10 @@ public sealed class EndOfLifeTests
 
     [TestCase("kernel 5.14.0-427.13.1.el9_4.x86_64 2027-05-31", true)]
     [TestCase("kernel 5.14.0-427.13.1.el9_4 2027-05-31", true)]
+    [TestCase("kernel 5.14.0-427.13.1.el9_4 2027-05-31T00:00:00Z", true)]
+    [TestCase("kernel,5.14.0-427.13.1.el9_4,2027-05-31T23:59:59.000-05:00", true)]
+    [TestCase("kernel,5.14.0-427.13.1.el9_4,2027-05-31 00:00:00 UTC", true)]
+    [TestCase("kernel,5.14.0-427.13.1.el9_4,5/31/2027 12:00:00 AM", true)]
     [TestCase("kernel 5.14.0-427.13.1 2027-05-31\nkernel 5.14.0-427.13.1 2027-05-31", true)]
     [TestCase("kernel 5.14.0-427.13.1 2020-01-01\nkernel 5.14.0-427.13.1.el9_4 2027-05-31", true)]
     [TestCase("Kind;Name;Last day\r\n\"Kernel\";\"kernel-core-5.14.0-427.13.1.el9_4\";2027-05-31\r\n", true)]
