@@ -9,6 +9,9 @@ public sealed record ArrivalView
 
     public required bool IsAgentStarted { get; init; }
 
+    /// <summary>You keep the agent off this node.</summary>
+    public bool IsAvoided { get; init; }
+
     /// <summary>Null if there is none.</summary>
     public required Token? Token { get; init; }
 
@@ -28,17 +31,8 @@ public sealed record Interception(string Line, bool NeedsYou = false)
     /// unsafe.
     /// </summary>
     /// <param name="config">The configuration of the cluster. A known null means that this node has no cluster.</param>
-    /// <param name="readNode">Gives the name of this node. That is slow, and rarely matters.</param>
-    public static bool IsNeeded(Fact<ClusterConfig?> config, Func<string> readNode)
-    {
-        if (!config.IsKnown(out var known, out _))
-            return true;
-        if (known is not { Agents.Count: > 0 })
-            return false;
-        var avoided = known.KeptAway.Select(kept => kept.Node)
-            .Where(node => AgentChecks.FindKeptAway(known, node) is not null).ToList();
-        return avoided.Count == 0 || !avoided.Contains(readNode());
-    }
+    public static bool IsNeeded(Fact<ClusterConfig?> config) =>
+        !config.IsKnown(out var known, out _) || known is { Agents.Count: > 0 };
 
     public static Interception Describe(ArrivalView view)
     {
@@ -56,6 +50,8 @@ public sealed record Interception(string Line, bool NeedsYou = false)
         // The agent reports that itself.
         if (view.IsRemote)
             return new($"{name} is not loaded, because this is a remote node; {Catalogue.HowToPatchByHand}");
+        if (view.IsAvoided)
+            return new($"{name} is not loaded, because the agent is kept off this node; see: pcmk-kpatch check");
         if (FindObstacle(view) is { } obstacle)
             return new($"{name} waits, and is not loaded: {obstacle}", NeedsYou: true);
         var when = view.IsAgentStarted ? "" : ", after the cluster has started the agent on this node";

@@ -23,16 +23,14 @@ public sealed class InterceptionTests
 
     [Test]
     public void a_configuration_that_cannot_be_read_may_have_our_resource() =>
-        Assert.That(Interception.IsNeeded(Fact.Unknown<ClusterConfig?>("oops"), () => "a"), Is.True);
+        Assert.That(Interception.IsNeeded(Fact.Unknown<ClusterConfig?>("oops")), Is.True);
 
-    [TestCase("kpatch-clone", "a", false)]
-    [TestCase("kpatch", "a", false)]
-    [TestCase("kpatch-clone", "b", true)]
-    [TestCase("db", "a", true)]
-    public void only_a_node_that_our_resource_avoids_is_left_alone(string resource, string node, bool isNeeded) =>
-        Assert.That(
-            IsNeeded(Views.Config with { Agents = [s_agent], KeptAway = [new("ban", resource, node)] }),
-            Is.EqualTo(isNeeded));
+    [Test]
+    public void a_node_that_our_resource_avoids_does_not_load_it_under_its_services()
+    {
+        Assert.That(IsNeeded(Views.Config with { Agents = [s_agent], KeptAway = [new("ban", "kpatch-clone", "a")] }));
+        Expect(s_well with { IsAvoided = true }, "kept off this node", needsYou: false);
+    }
 
     [Test]
     public void a_patch_that_is_due_is_left_to_the_rollout() => Expect(s_well, "left to a rollout;", needsYou: false);
@@ -84,7 +82,7 @@ public sealed class InterceptionTests
     private static Fact<ClusterConfig> With(AgentDefinition agent) =>
         Fact.Known(Views.Config with { Agents = [agent] });
 
-    private static bool IsNeeded(ClusterConfig? config) => Interception.IsNeeded(Fact.Known(config), () => "a");
+    private static bool IsNeeded(ClusterConfig? config) => Interception.IsNeeded(Fact.Known(config));
 
     private static void Expect(ArrivalView view, string words, bool needsYou)
     {

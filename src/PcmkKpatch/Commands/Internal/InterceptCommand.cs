@@ -26,7 +26,7 @@ internal static class InterceptCommand
     {
         var isRemote = Tool.Find("pacemaker-remoted") is not null && !Fact.IsTrue(IsRemoteStopped);
         var config = Fact.Try(() => isRemote ? ReadThroughCluster() : ReadFromDisk());
-        if (!Interception.IsNeeded(config, services.Host.NameOfNode))
+        if (!Interception.IsNeeded(config))
         {
             Terminal.Print(Pass);
             return Exit.NothingToDo;
@@ -39,6 +39,9 @@ internal static class InterceptCommand
                 : Fact.Unknown<ClusterConfig>(unknown),
             IsRemote = isRemote,
             IsAgentStarted = File.Exists(Paths.Parameters),
+            // To read the name of this node is slow, and rarely matters.
+            IsAvoided = known is { KeptAway.Count: > 0 }
+                && AgentChecks.FindKeptAway(known, services.Host.NameOfNode()) is not null,
             Token = CibOnDisk.Read().Token,
             Patch = file is null ? new PatchChoice.None() : SysKernel.Open(file),
             Kernel = Fact.Try(services.Kernel.ReadBriefly),

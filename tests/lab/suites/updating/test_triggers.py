@@ -147,9 +147,9 @@ def test_a_patch_from_dnf_automatic_is_left_to_the_rollout(root):
     assert root.state() == ([], [9]) and f"{NAME}-1-10." in root.type("rpm -qa")
 
 
-@pytest.mark.parametrize("case", ["no cluster", "no resource", "avoided"])
+@pytest.mark.parametrize("case", ["no cluster", "no resource"])
 def test_without_our_agent_the_package_behaves_as_always(root, case):
-    root.define(agent="other" if case == "no resource" else "kpatch", avoids=socket.gethostname() if case == "avoided" else "")
+    root.define(agent="other" if case == "no resource" else "kpatch")
     if case == "no cluster":
         (root.path / CIB).unlink()
     assert lines(root.type("rpm -U /repo/patches/10.rpm")) == []
@@ -164,6 +164,8 @@ def test_the_line_says_why_the_patch_waits(root):
 
     root.define(avoids="another-node")
     assert LEFT in reinstall()
+    root.define(avoids=socket.gethostname())
+    assert "kept off this node" in reinstall()
     root.define(token="")
     assert "no rollout is allowed" in reinstall()
     root.define(meta='<nvpair id="role" name="target-role" value="Stopped"/>')
