@@ -289,5 +289,16 @@ internal static class Caller
         }
     }
 
-    public static string Name => SudoUser ?? "root";
+    public static string Name => SudoUser ?? LoginUser ?? "root";
+
+    // The kernel keeps it through "su -". It is -1 for a process that no login has started.
+    private static string? LoginUser =>
+        uint.TryParse(Fact.Try(() => Files.ReadSmall("/proc/self/loginuid")).OrNull(), out var id)
+        && id is not (0 or uint.MaxValue)
+            ? PlainText.Clean(ReadName(id) ?? $"uid {id}", LongestName)
+            : null;
+
+    // The user may come from a directory service.
+    private static string? ReadName(uint id) =>
+        Fact.Try(() => Tool.Run("id", ["--user", "--name", $"{id}"]).Trim()).OrNull();
 }

@@ -25,7 +25,7 @@ internal sealed class ReleaseCommand(ICluster cluster, ITokenStore tokens, IHost
     {
         var token = tokens.Read();
         var view = cluster.Read();
-        var user = Caller.SudoUser is { } name ? $"{name} (sudo)" : "root";
+        var user = Caller.SudoUser is { } name ? $"{name} (sudo)" : Caller.Name;
         var by = $"{user} on {view.LocalNode}";
         var plan = OperatorRules.Release(token, view, confirmed, by, DateTimeOffset.UtcNow);
         if (plan.Refusal is { } issue)
