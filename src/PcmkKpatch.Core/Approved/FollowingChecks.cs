@@ -49,6 +49,23 @@ internal sealed class FollowingChecks(NodePorts ports, Policy policy)
         return issue is null ? [] : [issue];
     }
 
+    /// <summary>
+    /// A newer file lets an update finish, so that the nodes do not stay different. One that takes it back does not.
+    /// </summary>
+    public IEnumerable<Issue> CheckStillApproved(Work work)
+    {
+        if (policy.Approved is not { } path || work.Update is not { IsInstalled: false } update
+            || ports.Updates.Read() is not { Kind: UpdateKind.Approved } request
+            || Candidates.ReadApproved(path).OrNull() is not { } current || current.Digest == request.Digest)
+            yield break;
+        var arriving = ports.Updater.ReadPrepared(update.Id)?.ListArriving() ?? [];
+        var names = current.FindUntested(arriving.Where(one => !InstalledPackage.IsOfKernel(one.Name))).ToList();
+        if (work.ChangesKernel && KernelRelease.IsNewer(work.Kernel!, than: current.Kernel))
+            names.Insert(0, $"kernel {work.Kernel}");
+        if (names.Count > 0)
+            yield return Catalogue.ApprovedTakenBack.With(path, names);
+    }
+
     /// <summary>What a node publishes.</summary>
     public static string DescribeFiles(Selection selection) =>
         $"{selection.Current.OrNull()?.Digest ?? "unreadable"} {selection.InEffect?.Digest ?? "none"}";

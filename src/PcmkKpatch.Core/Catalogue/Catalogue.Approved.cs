@@ -26,6 +26,19 @@ public static partial class Catalogue
         "{what} is not approved in {path}",
         "run it on your test cluster, and copy the new file from there: pcmk-kpatch approve");
 
+    public static readonly IssueKind ApprovedTakenBack = new(
+        "approved.taken-back",
+        "the update is halted, because {path} no longer approves {packages}",
+        "take it back on the nodes that have it: pcmk-kpatch update --undo. Or only withdraw it: pcmk-kpatch update "
+            + "--cancel")
+    { ActionRequired = true, ShortensLists = true };
+
+    public static readonly IssueKind ApprovedKernelUnknown = new(
+        "approved.kernel-unknown",
+        "{path} names the kernel {kernel}, but it is not installed, and no repository has it",
+        "correct the file, or copy it again from the test cluster: pcmk-kpatch approve")
+    { Severity = Severity.Warning };
+
     public static readonly IssueKind ApprovedPatchMissing = new(
         "approved.patch-missing",
         "the approved patch {patch} with the build id {build} is not installed, and dnf cannot install it",

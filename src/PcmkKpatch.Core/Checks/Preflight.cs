@@ -21,6 +21,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Patch, Always, on => Selection.Of(on.Policy, on.Ports).CheckApproved(on.Patch!)),
         new(Scope.Patch, Stage.Acquire, on => on.CheckAge()),
         new(Scope.Reboot, Stage.Acquire, on => on.Following.CheckReboot(on.Work, () => on.Cluster)),
+        new(Scope.Reboot, Always, on => on.Following.CheckStillApproved(on.Work)),
         new(Scope.Patch, Stage.Acquire | Stage.Gate, on => KernelChecks.CheckSupport(on.Kernel.Support, on.Patch)),
 
         // May a run start at this time? The window comes last: if you must act, you learn it before the window opens.

@@ -8,6 +8,9 @@ public sealed record InstalledPackage(string Name, string Version, string Archit
 {
     public static bool IsLivePatch(string name) => name.StartsWith("kpatch-patch", StringComparison.Ordinal);
 
+    /// <summary>The kernel, or a package that is built with it under its name.</summary>
+    public static bool IsOfKernel(string name) => name.Split('-')[0] == "kernel";
+
     /// <summary>The text has only characters that rpm allows in a name or version, and is no option.</summary>
     public static bool IsName(string text) => text is [not ('-' or '.'), ..]
         && text.All(c => char.IsAsciiLetterOrDigit(c) || "._+-~^:%{}".Contains(c, StringComparison.Ordinal));

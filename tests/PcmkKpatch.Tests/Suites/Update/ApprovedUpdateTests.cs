@@ -39,6 +39,23 @@ public sealed class ApprovedUpdateTests
         Assert.That(Count(story, Event.UpdateWithdrawn), Is.EqualTo(1));
     }
 
+    [TestCase("1", 1)]
+    [TestCase("3", 3)]
+    public void an_update_that_has_begun_only_continues_if_the_next_file_still_approves_it(string app, int updated)
+    {
+        var story = new Story(Options);
+        story.World.Nodes.ForEach(node => node.Disk.Installed = null);
+        Give(story, File(story, patch: null, app: "2"));
+        story.Until(() => story.World.Admin.Updates.Request is { Done.Count: 1 }, "a node has it");
+
+        Give(story, File(story, patch: null, app));
+
+        story.World.Run(TimeSpan.FromMinutes(30));
+        var waiting = story.World.Nodes.FindAll(node => node.BootCount == 1);
+        Assert.That(story.World.Nodes.Count - waiting.Count, Is.EqualTo(updated));
+        Assert.That(waiting.Select(node => node.Runtime.Action?.IssueId), Is.All.EqualTo("approved.taken-back"));
+    }
+
     private static int Count(Story story, Event which) =>
         story.World.Nodes.SelectMany(node => node.Worker.Notices).Count(notice => notice.Event == which);
 }
