@@ -39,7 +39,7 @@ internal sealed class UpdateDownload(string node, Approval? approved = null, Pas
 
     private PreparedUpdate PrepareUndo(UpdateRequest request, KernelView running)
     {
-        var kernel = request.Kernel.Length > 0 ? request.Kernel : running.Release;
+        var kernel = past!.ChooseKernel(node, request.Packages, running.Release);
         if (kernel != running.Release && !KernelRelease.IsSameMinor(kernel, running.Release))
             throw new UpdateRefusedException(Catalogue.UndoMinor.With($"kernel {running.Release} -> {kernel}"));
         if (kernel != running.Release && new BootLoader().CheckFiles(kernel) is { } problem)
@@ -47,10 +47,10 @@ internal sealed class UpdateDownload(string node, Approval? approved = null, Pas
         var prepared = Download(request, running, dnf =>
         {
             var undo = new DnfUndo(dnf, node, isWhole: request.Packages.Count == 0);
-            return undo.Preview(undo.KeepAllowed(past!.Choose(node, request.Packages, Rpm.ReadInstalled())), kernel);
+            return undo.Preview(undo.KeepAllowed(past.Choose(node, request.Packages, Rpm.ReadInstalled())), kernel);
         });
         return prepared.Changes.Any(change => InstalledPackage.IsLivePatch(change.Name))
-            ? prepared with { LeavingPatch = past!.Records[node].Patch!.BuildId }
+            ? prepared with { LeavingPatch = past.Records[node].Patch!.BuildId }
             : prepared;
     }
 

@@ -64,7 +64,7 @@ public sealed record UpdateRequest
 
     /// <summary>
     /// The release of the kernel that all nodes run afterwards. Empty if each keeps its own. With the hook, it is that
-    /// of the node that was done last.
+    /// of the node that was done last. In an undo, it is the newest of those to which the nodes return.
     /// </summary>
     public required string Kernel { get; init; }
 
@@ -166,7 +166,7 @@ public sealed record UpdateRequest
             UpdateKind.All => $"an update{kernel}",
             UpdateKind.Security => $"security updates{kernel}",
             UpdateKind.Approved => $"the approved packages{kernel}",
-            UpdateKind.Undo => $"an undo{which}{kernel}",
+            UpdateKind.Undo => $"an undo{which}",
             UpdateKind.Hook => "a run of the hook",
             UpdateKind.HookAndReboot => "a run of the hook with a reboot",
         };

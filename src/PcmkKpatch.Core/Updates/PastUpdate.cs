@@ -29,21 +29,33 @@ public sealed class PastUpdate(IReadOnlyDictionary<string, PreparedUpdate> recor
     public static bool TakesPatchBack(Policy? policy) =>
         policy is null || (policy.Approved is null && !Parameters.IsPackage(policy.Patch));
 
-    /// <summary>The kernel that the update has replaced, and its own. Null if the kernel is to stay.</summary>
-    public (string Former, string New)? FindKernels(IReadOnlyList<string> names)
-    {
-        var newest = records.Values.Where(record => record.Running != record.Kernel)
-            .MaxBy(record => record.Running, KernelRelease.Order);
-        return newest is null || (names.Count > 0 && !names.Any(IsKernel)) ? null : (newest.Running, newest.Kernel);
-    }
+    /// <summary>The kernel that the update has replaced there, and its own. Null if the kernel is to stay.</summary>
+    public (string Former, string New)? FindKernels(string node, IReadOnlyList<string> names) =>
+        records.GetValueOrDefault(node) is { } own && own.Running != own.Kernel
+        && (names.Count == 0 || names.Any(IsKernel))
+            ? (own.Running, own.Kernel)
+            : null;
+
+    /// <summary>The same for the node that had the newest one.</summary>
+    public (string Former, string New)? FindKernels(IReadOnlyList<string> names) => records.Keys
+        .Select(node => FindKernels(node, names)).Where(kernels => kernels is not null)
+        .MaxBy(kernels => kernels!.Value.Former, KernelRelease.Order);
+
+    /// <summary>The kernel that the node runs after the undo. It only goes back from the one of the update.</summary>
+    public string ChooseKernel(string node, IReadOnlyList<string> names, string running) =>
+        FindKernels(node, names) is var (former, own) && own == running ? former : running;
 
     /// <summary>Why these packages cannot be taken back. No name stands for all.</summary>
     public Issue? FindObstacle(IReadOnlyList<string> names)
     {
         var kernels = FindKernels(names);
-        if (kernels is var (former, own) && !KernelRelease.IsSameMinor(former, own))
-            return Catalogue.UndoMinor.With($"kernel {own} -> {former}");
-        var changes = records.Keys.SelectMany(node => ListWayBack(node, kernels?.Former)).ToList();
+        foreach (var node in records.Keys)
+        {
+            if (FindKernels(node, names) is var (former, own) && !KernelRelease.IsSameMinor(former, own))
+                return Catalogue.UndoMinor.With($"kernel {own} -> {former}");
+        }
+
+        var changes = records.Keys.SelectMany(node => ListWayBack(node, names)).ToList();
         var asked = changes.Where(change => names.Count == 0 || names.Contains(change.Name)).ToList();
         if (asked.Find(IsOtherRelease) is { } release)
             return Catalogue.UndoMinor.With(release.Describe());
@@ -63,7 +75,7 @@ public sealed class PastUpdate(IReadOnlyDictionary<string, PreparedUpdate> recor
     public UndoList Choose(string node, IReadOnlyList<string> names, IReadOnlyList<InstalledPackage>? installed)
     {
         var has = (installed ?? records[node].ListArriving()).ToLookup(package => (package.Name, package.Architecture));
-        var changes = ListWayBack(node, FindKernels(names)?.Former).Where(back => back.Old is { } current
+        var changes = ListWayBack(node, names).Where(back => back.Old is { } current
             ? has[(back.Name, back.Architecture)].Contains(current)
             : !has.Contains((back.Name, back.Architecture))).ToLookup(back => FindWhyStays(back) is null);
         bool IsAsked(PackageChange back) => names.Count == 0 || names.Contains(back.Name);
@@ -73,24 +85,19 @@ public sealed class PastUpdate(IReadOnlyDictionary<string, PreparedUpdate> recor
             [.. changes[false].Where(IsAsked).Select(back => (back, FindWhyStays(back)!))]);
     }
 
-    // If the nodes had different versions, all get the newest of them, so that they agree (law 14). What came or went
-    // altogether is only known of each node itself.
-    private IEnumerable<PackageChange> ListWayBack(string node, string? formerKernel)
+    // Law 13: each node returns to what it had itself.
+    private IEnumerable<PackageChange> ListWayBack(string node, IReadOnlyList<string> names)
     {
         var own = records.GetValueOrDefault(node);
-        var replaced = records.Values.SelectMany(record => record.Changes)
-            .Where(change => change is { From: not null, To: not null })
-            .GroupBy(change => change.New).Select(same => same.MaxBy(change => change.From!, RpmVersion.Order)!);
-        var others = (own?.Changes ?? []).Where(change => change.From is null || change.To is null);
         // A kernel that is left stays installed, with all that belongs to it. One that was removed is not needed.
         bool GoesBack(PackageChange change) => change switch
         {
             _ when InstalledPackage.IsLivePatch(change.Name) =>
-                change.To is not null && formerKernel is null && own?.Patch is not null,
+                change.To is not null && FindKernels(node, names) is null && own?.Patch is not null,
             { From: not null, To: not null } => true,
             _ => change.Name.Split('-')[0] is not (Kernel or "kmod"),
         };
-        return others.Concat(replaced).DistinctBy(change => change.New ?? change.Old).Where(GoesBack)
+        return (own?.Changes ?? []).Where(GoesBack)
             .Select(change => change with { From = change.To, To = change.From })
             .OrderBy(change => change.Name, StringComparer.Ordinal);
     }

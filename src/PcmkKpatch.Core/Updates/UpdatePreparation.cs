@@ -110,7 +110,9 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
                 ports.Updater.KeepCopy(other, record);
         }
 
-        var issues = UpdateChecks.CheckVersions(Node, ports.Updater.ReadInstalled(), prepared, others);
+        // In an undo, each node returns to its own versions.
+        var issues = UpdateChecks.CheckVersions(
+            Node, ports.Updater.ReadInstalled(), prepared, request.IsUndo ? [] : others);
         return ReadyUnless(request, issues.FirstOrDefault() ?? FindWhyNoReboot(policy));
     }
 

@@ -38,15 +38,25 @@ public sealed class PastUpdateTests
     }
 
     [Test]
-    public void nodes_that_had_different_versions_all_get_the_newest_of_them()
+    public void nodes_that_had_different_versions_each_get_their_own()
     {
         var past = Of(Record("app 1-1 2-1", "extra - 1-1"), Record("app 1.5-1 2-1"));
         InstalledPackage[] installed = [new("app", "2-1", "x86_64"), new("extra", "1-1", "x86_64")];
 
         Assert.That(Describe(past.Choose("a", [], installed).Wanted),
-            Is.EqualTo(["app 2-1 -> 1.5-1", "extra 1-1 (removed)"]));
+            Is.EqualTo(["app 2-1 -> 1-1", "extra 1-1 (removed)"]));
         Assert.That(Describe(past.Choose("b", [], installed).Wanted), Is.EqualTo(["app 2-1 -> 1.5-1"]));
         Assert.That(past.Choose("b", [], [new("app", "3-1", "x86_64")]).Wanted, Is.Empty);
+    }
+
+    [Test]
+    public void what_only_one_node_has_caught_up_with_stays_on_the_others()
+    {
+        var past = Of(Record("app 1-1 2-1", "ssl 1-1 2-1"), Record("app 1-1 2-1") with { Running = New });
+        InstalledPackage[] installed = [new("app", "1-1", "x86_64"), new("ssl", "2-1", "x86_64")];
+
+        Assert.That(past.Choose("b", [], installed).Wanted, Is.Empty);
+        Assert.That((past.ChooseKernel("a", [], New), past.ChooseKernel("b", [], New)), Is.EqualTo((Old, New)));
     }
 
     [Test]

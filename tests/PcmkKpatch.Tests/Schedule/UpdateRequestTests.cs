@@ -28,7 +28,7 @@ public sealed class UpdateRequestTests
 
     [TestCase(UpdateKind.All, "an update with kernel 6")]
     [TestCase(UpdateKind.Security, "security updates with kernel 6")]
-    [TestCase(UpdateKind.Undo, "an undo with kernel 6")]
+    [TestCase(UpdateKind.Undo, "an undo")]
     [TestCase(UpdateKind.Hook, "a run of the hook")]
     [TestCase(UpdateKind.HookAndReboot, "a run of the hook with a reboot")]
     public void each_kind_has_its_words(UpdateKind kind, string words) =>

@@ -3,6 +3,7 @@ namespace PcmkKpatch.Tests.Simulation;
 /// <summary>What an administrator does about updates of the packages.</summary>
 internal sealed class SimUpdates(World world)
 {
+    private readonly Dictionary<string, UpdateRequest> _placed = [];
     private int _requests;
     private string? _lastUpdate;
 
@@ -13,6 +14,14 @@ internal sealed class SimUpdates(World world)
     public bool WasByHook { get; private set; }
 
     private Partition? Largest => world.Cluster.Partitions.MaxBy(partition => partition.Members.Count);
+
+    /// <summary>The nodes that the next request leaves out, as the command does with those in standby.</summary>
+    public List<SimNode> LeftOut { get; } = [];
+
+    public IEnumerable<SimNode> LeftOutOf(string id) =>
+        world.Nodes.Where(node => _placed.GetValueOrDefault(id)?.Nodes.Contains(node.Name) == false);
+
+    public string UndoneBy(string id) => _placed[id].Undoes;
 
     /// <summary>The repositories get a newer kernel with its live patch, and no other patch is due.</summary>
     public void OfferNewKernel()
@@ -113,7 +122,7 @@ internal sealed class SimUpdates(World world)
         Kind = kind,
         Id = $"update{++_requests}",
         Kernel = kernel,
-        Nodes = [.. world.Nodes.Select(node => node.Name)],
+        Nodes = [.. world.Nodes.Except(LeftOut).Select(node => node.Name)],
         By = "anna",
         Since = world.MomentOn(world.Nodes[0]).Wall,
     };
@@ -121,6 +130,9 @@ internal sealed class SimUpdates(World world)
     private void Write(UpdateRequest? request)
     {
         world.Trace.Note(world.Now, "admin", "update:", request?.Text ?? "cancelled");
+        if (request is not null)
+            _placed[request.Id] = request;
+        LeftOut.Clear();
         if (Largest is { } partition)
             world.Cluster.Write(partition, cib => cib.Configuration = cib.Configuration with { Update = request });
     }

@@ -7,6 +7,8 @@ namespace PcmkKpatch.Tests.Simulation.Laws;
 /// </summary>
 internal sealed class UpdatedOutside(World world) : Law(world)
 {
+    private readonly Dictionary<(SimNode Node, string Update), InstalledPackage[]> _before = [];
+
     public override void Closing(SimNode node, Run? run)
     {
         if (run is { Update: InstallPackages { IsInstalled: true } update } && run.Verdict.IsSuccess()
@@ -19,11 +21,12 @@ internal sealed class UpdatedOutside(World world) : Law(world)
     {
         if (!set || node.Disk.Journal?.Update is not InstallPackages update)
             return;
-        var lists = World.Nodes.Select(other => other.Packages.Prepared.GetValueOrDefault(update.Id)).ToList();
+        var lists = World.Nodes.Except(World.Admin.Updates.LeftOutOf(update.Id))
+            .Select(other => other.Packages.Prepared.GetValueOrDefault(update.Id)).ToList();
         if (lists.Exists(list => list is not { Problem: null }))
             Violated($"{node} is drained before all nodes have their packages: {World.Admin.Updates.Request}");
         var versions = lists.SelectMany(list => list!.Changes).GroupBy(change => change.Name, change => change.To);
-        if (versions.FirstOrDefault(package => package.Distinct().Count() > 1) is { } differing)
+        if (!update.IsUndo && versions.FirstOrDefault(package => package.Distinct().Count() > 1) is { } differing)
             Violated($"{node} is drained although the nodes differ in {differing.Key}");
     }
 
@@ -31,6 +34,16 @@ internal sealed class UpdatedOutside(World world) : Law(world)
     {
         if (node.Partition is not null || !node.Packages.IsClusterBlocked)
             Violated($"{node} changes its packages while the cluster can run there");
+        if (!update.IsUndo)
+        {
+            _before.TryAdd((node, update.Id), [.. node.Packages.Installed]);
+            return;
+        }
+
+        // Law 13.
+        var had = _before.GetValueOrDefault((node, World.Admin.Updates.UndoneBy(update.Id))) ?? [];
+        if (update.ListArriving().Except(had).FirstOrDefault() is { } other)
+            Violated($"the undo gives {node} {other}, which it did not have before the update");
     }
 
     public override void Joining(SimNode node) => CheckWhole(node, "joins");

@@ -208,6 +208,13 @@ internal sealed class SimPackages(World world, SimNode node)
     private IReadOnlyList<PackageChange> ListWayBack(UpdateRequest undo) =>
         ReadPast(undo.Undoes).Choose(node.Name, undo.Packages, [.. Installed]).Wanted;
 
+    private string ChooseKernel(UpdateRequest request) => request switch
+    {
+        { IsUndo: true } => ReadPast(request.Undoes).ChooseKernel(node.Name, request.Packages, node.Kernel.Running),
+        { Kernel: "" } => node.Kernel.Running,
+        _ => request.Kernel,
+    };
+
     private List<InstalledPackage> ListFiles(UpdateRequest request)
     {
         if (request.IsUndo)
@@ -239,7 +246,7 @@ internal sealed class SimPackages(World world, SimNode node)
         {
             IsUndo = request.IsUndo,
             Running = node.Kernel.Running,
-            Kernel = request.Kernel.Length > 0 ? request.Kernel : node.Kernel.Running,
+            Kernel = ChooseKernel(request),
             InForce = node.Kernel.View().InForce,
             LeavingPatch = isPatchLeaving ? Prepared[request.Undoes].Patch!.BuildId : null,
         };
