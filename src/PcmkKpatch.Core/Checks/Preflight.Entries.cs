@@ -24,11 +24,17 @@ public sealed partial record Preflight
         return isNewUpdate ? [] : ScheduleChecks.CheckRetryDelay(last, Patch, Policy, Now);
     }
 
-    // You asked for a rehearsal now, so it waits neither for a window nor for the end of a hold.
-    private IEnumerable<Issue> CheckTimetable() => IsRehearsal
+    private IEnumerable<Issue> CheckCluster() =>
+        IsUndo ? ClusterChecks.CheckForUndo(Cluster, Ports.Forecast.Votes) : ClusterChecks.Check(Cluster);
+
+    // You asked for a rehearsal now, so it waits neither for a window nor for the end of a hold. And a service that is
+    // down has no use for a window.
+    private IEnumerable<Issue> CheckTimetable() => IsRehearsal || (IsUndo && IsServiceDown())
         ? []
         : ScheduleChecks.CheckTimetable(
             Policy.Timetable(), Run.Estimate(Policy, Ports.Journal.ReadLast(), Work) + EstimateTrial(), Now);
+
+    private bool IsServiceDown() => Outages.Read(Cluster, () => Cluster, Ports.Forecast, Policy).Stuck.Count > 0;
 
     // The wait for a trial under load must fit into the window, too.
     private TimeSpan EstimateTrial()

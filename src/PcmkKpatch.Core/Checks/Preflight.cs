@@ -43,7 +43,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
 
         // Is it this node's turn?
         new(Scope.Cluster, Stage.Acquire, on => on.CheckToken()),
-        new(Scope.Cluster, Always | Stage.Evacuation, on => ClusterChecks.Check(on.Cluster)),
+        new(Scope.Cluster, Always | Stage.Evacuation, on => on.CheckCluster()),
         new(Scope.Cluster, Stage.Acquire, on => Stored.FirstReleaseNodes.Check(on.Token, on.Cluster)),
         new(Scope.Cluster, Stage.Acquire, on => AgentChecks.CheckStarted(on.Cluster)),
         new(Scope.Cluster, Stage.Acquire | Stage.Gate, on => on.CheckParameterNames()),
@@ -131,6 +131,13 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
 
     /// <summary>The run is a rehearsal.</summary>
     public bool IsRehearsal { get; init; }
+
+    /// <summary>The run takes an update back. That includes the load of its patch.</summary>
+    public bool IsUndo
+    {
+        get => field || Work.IsUndo;
+        init;
+    }
 
     /// <summary>The run has waited for its trial under load already.</summary>
     public bool HasHadTrial { get; init; }

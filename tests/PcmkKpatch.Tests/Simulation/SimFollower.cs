@@ -166,8 +166,9 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
     {
         if (OperatorRules.FindWhyNoUndo(seen.Token) is { } why)
             return why;
-        if (ClusterChecks.Check(seen.View).FirstOrDefault() is { } issue)
+        if (ClusterChecks.CheckForUndo(seen.View, () => seen.Votes).FirstOrDefault() is { } issue)
             return issue.Why;
+        Admin.Updates.LeftOut.AddRange(world.Nodes.Where(node => !seen.View.Node(node.Name)!.Online));
         return Admin.Updates.WasByHook
             ? "the hook has made the last update"
             : Do(() => Admin.Updates.Undo([.. seen.Update?.Packages ?? []]));

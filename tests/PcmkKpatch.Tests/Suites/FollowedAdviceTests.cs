@@ -39,7 +39,8 @@ public sealed class FollowedAdviceTests
         dead.PowerOff("it breaks");
         story.World.Run(TimeSpan.FromMinutes(3));
 
-        Assert.That(KindsOn(story, parked), Is.EqualTo([typeof(Step.Start), typeof(Step.Update)]));
+        Assert.That(KindsOn(story, parked), Is.EqualTo([typeof(Step.Start)]));
+        Assert.That(AdviceOn(story, parked).WhatToDo, Does.Contain("dnf history undo").And.Not.Contain("--undo"));
     }
 
     [Test]

@@ -12,7 +12,9 @@ public sealed partial class Adviser
     /// <param name="token">The token of the parked node.</param>
     /// <param name="requested">The update that the other nodes are still to get. Null if there is none.</param>
     /// <param name="view">The cluster. Null if the advice must not change with it, as in a notice.</param>
-    public static IReadOnlyList<Step> ListStepsForParked(Token token, UpdateKind? requested, ClusterView? view = null)
+    /// <param name="votes">Null if they were not read.</param>
+    public static IReadOnlyList<Step> ListStepsForParked(
+        Token token, UpdateKind? requested, ClusterView? view = null, VotesView? votes = null)
     {
         var (node, failure) = (token.Node, token.Failure!);
         if (failure.Suspect == Suspect.HalfUpdate)
@@ -21,7 +23,7 @@ public sealed partial class Adviser
         if (isUpdated && requested is UpdateKind.Hook or UpdateKind.HookAndReboot)
             return [new Step.Cancel($"leave {node} parked, and withdraw the update for the other nodes")];
         if (isUpdated && requested is not null)
-            return [.. ListStepsToComplete(view), s_undo];
+            return ListStepsToUndo(s_undo, view, votes);
         if (FindWhyNoReboot(node, failure, view) is { } first)
             return [first with { Words = $"do not reboot {node} yet, because that is not safe. {first.Words}" }];
         var when = view is null ? "when all other nodes are online, " : "";
@@ -38,7 +40,18 @@ public sealed partial class Adviser
     // A tool has replaced the halted token. This one was made from what the nodes remember, which has no boot id.
     private static bool WasLost(Token halted) => halted.Boot.Length == 0;
 
-    // An undo and a repair are refused before that.
+    // If the undo would be refused, it is only shown after you have taken the step that lets it begin.
+    private static List<Step> ListStepsToUndo(Step undo, ClusterView? view, VotesView? votes)
+    {
+        if (view is null || !ClusterChecks.CheckForUndo(view, () => votes).Any())
+            return [undo];
+        var byHand = new Step.Look("when it is back, \"status\" shows the undo. If it stays away, no node can leave for "
+            + "that, so go back by hand: find the number of the update in \"dnf history\", and give it to \"dnf history "
+            + "undo\". See \"Take it back by hand\" in /usr/share/pcmk-kpatch/docs/update.md");
+        return ListStepsToComplete(view).ConvertAll(step => step is Step.Start ? step with { Instead = byHand } : step);
+    }
+
+    // A repair is refused before that.
     private static List<Step> ListStepsToComplete(ClusterView? view)
     {
         if (view is null || ClusterChecks.Check(view).FirstOrDefault() is not { } issue)
@@ -110,7 +123,8 @@ public sealed partial class Adviser
         {
             // Any other issue of a parked node keeps it from its undo.
             return AboutUndo(token, issue is null ? null : NodeState.Parse(own?.Why ?? holder.State))
-                ?? new($"{node} is parked: {token.Reason}", ListStepsForParked(token, _seen.Update?.Kind, View));
+                ?? new(
+                    $"{node} is parked: {token.Reason}", ListStepsForParked(token, _seen.Update?.Kind, View, _seen.Votes));
         }
 
         var services = outage is null ? "" : $": {string.Join(", ", outage.Services)}";
@@ -125,8 +139,8 @@ public sealed partial class Adviser
         if (token.WasTakenFromNode && View.Node(token.Node) is { Online: false })
             return new($"halted, and {token.Node} is down: {token.Reason}", [BringBack(token.Node), .. steps]);
         var reason = WasLost(token) ? _seen.FindRun(token.Node, token.Run)?.Reason : null;
-        if (steps.Contains(s_undo) && ListStepsToComplete(View) is [_, ..] first)
-            steps.InsertRange(0, first);
+        if (steps.Contains(s_undo))
+            steps = ListStepsToUndo(s_undo, View, _seen.Votes);
         else if (View.Node(token.FailedNode!) is { Online: false } failed)
             steps.Insert(0, new Step.Start(failed.Name));
         // The reason of a node that has crashed with its patch says what follows from that.

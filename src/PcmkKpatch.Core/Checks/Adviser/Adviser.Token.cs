@@ -105,8 +105,12 @@ public sealed partial class Adviser
         if (_seen.Update is not { IsUndo: true } undo || !undo.Answers(token))
             return _seen.Update is { IsUndo: true } ? AboutRefusedUpdate() : null;
         var failed = undo.Failure?.Node ?? token.Node;
-        if (ListStepsToComplete(View) is [_, ..] steps)
-            return new($"{failed} has failed, and the undo waits until the cluster is complete", steps);
+        if (ClusterChecks.CheckForUndo(View, () => _seen.Votes).Any())
+        {
+            var summary = $"{failed} has failed, and the undo waits until the cluster is complete";
+            return new(summary, ListStepsToComplete(View));
+        }
+
         var waiting = new Advice($"{failed} has failed, and the nodes get ready for the undo");
         if (blocked is null)
             return waiting;

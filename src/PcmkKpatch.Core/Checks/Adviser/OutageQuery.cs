@@ -5,7 +5,7 @@ public sealed record RunOutage(string Node, IReadOnlyList<Outage> Services);
 
 /// <summary>
 /// Finds the services that are down, and why. It does not rely on the worker, which may hang, and it gives the same
-/// answer on every node. If no service is down and this node has quorum, it starts no process.
+/// answer on every node. If no service and no node is down, it starts no process.
 /// </summary>
 /// <param name="forecast">The scheduler.</param>
 /// <param name="readAgain">A service may have started before the scheduler was asked.</param>
@@ -17,7 +17,9 @@ public sealed class OutageQuery(IImpactForecast forecast, Func<ClusterView> read
         seen = seen with
         {
             Down = Fact.Try(() => Outages.Read(seen.View, readAgain, forecast, seen.Policy)),
-            Votes = seen.View.QuorumByMembership ? null : Fact.Try(forecast.Votes).OrNull(),
+            Votes = seen.View.QuorumByMembership && !seen.View.Nodes.Any(node => node.IsLost)
+                ? null
+                : Fact.Try(forecast.Votes).OrNull(),
         };
         // If the services come up anyway, no node is needed.
         var outage = seen.Down.OrNull() is { Stuck.Count: 0 } ? seen.Outage : Fact.Try(() => ReadNeeded(seen));

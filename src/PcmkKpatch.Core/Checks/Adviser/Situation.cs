@@ -68,7 +68,7 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
     /// <summary>What keeps the agent from being started; null if nothing does.</summary>
     public Issue? AgentIssue { get; init; }
 
-    /// <summary>Only read if this node has no quorum.</summary>
+    /// <summary>Only read if a node is lost, or if this one has no quorum.</summary>
     public VotesView? Votes { get; init; }
 
     /// <summary>The services that are down because of a run; null if there are none.</summary>

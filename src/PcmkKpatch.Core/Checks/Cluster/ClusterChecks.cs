@@ -32,6 +32,14 @@ public static class ClusterChecks
         }
     }
 
+    /// <summary>
+    /// The same for an undo, which you may need because a node is down. It does not wait for a node that is certainly
+    /// down, if the others keep quorum while one of them is out.
+    /// </summary>
+    public static IEnumerable<Issue> CheckForUndo(ClusterView view, Func<VotesView?> readVotes) =>
+        Check(view).Where(issue => issue.Id != Catalogue.ClusterMemberOffline.Id || !view.FencingEnabled
+            || QuorumChecks.Check(Fact.Try(readVotes).OrNull(), view).Any());
+
     /// <summary>How to get quorum on this node. Null if it has it.</summary>
     public static Issue? CheckIsolation(ClusterView view, Func<VotesView?> readVotes)
     {

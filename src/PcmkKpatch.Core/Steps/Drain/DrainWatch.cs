@@ -15,6 +15,7 @@ internal sealed class DrainWatch(RunContext context) : PhaseSteps(context)
             Cluster = view,
             // When the patch is loaded, the reboot is over.
             Work = run.Phase == Phase.Load ? Work.Of(run.Patch) : run.Work,
+            IsUndo = run.Work.IsUndo,
         };
         return preflight.Ask(Stage.Load).Refusal;
     }

@@ -32,13 +32,11 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     }
 
     /// <summary>What you must fix first.</summary>
-    /// <param name="afterFailure">
-    /// The undo is to make the cluster whole. So what the failure has left is no obstacle, and each run checks itself.
-    /// </param>
-    public IReadOnlyList<Issue> FindObstacles(bool afterFailure)
+    /// <param name="isUndo">The failure that an undo is for is no obstacle, and each run checks itself.</param>
+    public IReadOnlyList<Issue> FindObstacles(bool isUndo)
     {
-        if (afterFailure)
-            return [.. ClusterChecks.Check(view)];
+        if (isUndo)
+            return [.. ClusterChecks.CheckForUndo(view, ReadVotes)];
         var withAgent = view.FindNodesWithAgent();
         List<Issue> issues = [.. Refusals.Where(issue => !IsPassing(issue))];
         // The run of another node may have stopped it for a while.
@@ -46,6 +44,12 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
         if (issues.Count == 0)
             issues.AddRange(stopped.Select(node => Catalogue.UpdateNoAgent.With(node)));
         return issues;
+    }
+
+    private static VotesView? ReadVotes()
+    {
+        using var forecast = new PacemakerForecast();
+        return forecast.Votes();
     }
 
     // The plan does not know the new kernel, so it has checked the patch for the old one.
@@ -133,6 +137,8 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     {
         if (request.At is not null && UpdateStatus.FindStart(request, policy) is { } start)
             return $"at {policy.Timetable().Describe(start)}";
+        if (request.IsUndo && StatusQuery.ReadOutages(view, policy).Stuck is { Count: > 0 } down)
+            return $"without a window, as long as {Outage.Describe(down)}";
         if (request.Failure is { } failure)
             return $"on {failure.Node} first, and at once if it is parked. On other nodes: {plan.When.Summary}";
         return Refusals.FirstOrDefault(IsPassing) switch

@@ -64,7 +64,7 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
             // dnf and Pacemaker are asked at the same time.
             var asked = Task.Run(propose);
             var offer = UpdateOffer.Read(services, _cluster.Value);
-            if (offer.FindObstacles(afterFailure: draft.Failure is not null) is { Count: > 0 } obstacles)
+            if (offer.FindObstacles(draft.IsUndo) is { Count: > 0 } obstacles)
                 return UpdateReport.Refuse(obstacles);
             if (!draft.AsksForHook)
                 wish.Say("Asking dnf …");

@@ -35,6 +35,10 @@ internal sealed class CompleteCluster(World world) : Law(world)
             Check(node, node.Partition, "reboots");
     }
 
+    // An undo needs no node that is down, if more than half of all nodes stay.
+    private bool IsUndoWithSpare(SimNode node, Partition partition) =>
+        node.Disk.Journal?.Work.IsUndo == true && 2 * (partition.Members.Count - 1) > World.Nodes.Count;
+
     private void Check(SimNode node, Partition? partition, string does)
     {
         var (began, inCluster) = _tickBegan[node];
@@ -47,7 +51,7 @@ internal sealed class CompleteCluster(World world) : Law(world)
         {
             Violated($"{node} {does} without quorum since {partition.InquorateSince}");
         }
-        else if (partition.NotWholeSince < began)
+        else if (partition.NotWholeSince < began && !IsUndoWithSpare(node, partition))
         {
             Violated($"{node} {does} in a cluster that is not whole since {partition.NotWholeSince}");
         }

@@ -4,7 +4,7 @@ using PcmkKpatch.Tests.Simulation;
 namespace PcmkKpatch.Tests.Suites;
 
 /// <summary>"pcmk-kpatch update --undo".</summary>
-public sealed class UndoTests
+public sealed partial class UndoTests
 {
     private static readonly InstalledPackage s_newApp = SimPackages.Package("app", "2");
     private static readonly InstalledPackage s_oldApp = SimPackages.Package("app", "1");
