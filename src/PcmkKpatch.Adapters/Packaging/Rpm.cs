@@ -3,13 +3,29 @@ namespace PcmkKpatch.Packaging;
 /// <summary>What rpm says about installed packages and about files.</summary>
 internal static class Rpm
 {
-    private const string Format = "package|%{name}|%{evr}|%{arch}\n";
+    private const string Format = "package|%{name}|%{evr}|%{arch}|%{installtime}\n";
     private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(5);
 
     /// <exception cref="ToolFailedException">The database cannot be read, or is empty.</exception>
-    public static IReadOnlyList<InstalledPackage> ReadInstalled() => Query(["--all"]) is { Count: > 0 } packages
-        ? packages
+    public static IReadOnlyList<InstalledPackage> ReadInstalled() => ReadInventory().Packages;
+
+    /// <inheritdoc cref="ReadInstalled"/>
+    public static Inventory ReadInventory() => QueryTimes(["--all"]) is { Count: > 0 } packages
+        ? new(packages)
         : throw new ToolFailedException("rpm --query --all", 0, "it lists no packages");
+
+    /// <summary>When the database was last written, without a process. Null if there is none.</summary>
+    public static DateTime? ReadLastChange()
+    {
+        // RHEL 8 has the second one. pcmk-kpatch-wake.path watches both.
+        foreach (var path in (ReadOnlySpan<string>)["/var/lib/rpm/rpmdb.sqlite", "/var/lib/rpm/Packages"])
+        {
+            if (new FileInfo(path) is { Exists: true } file)
+                return file.LastWriteTimeUtc;
+        }
+
+        return null;
+    }
 
     /// <summary>Why rpm does not manage this node. Null if it does. To list all packages takes much longer.</summary>
     public static string? FindWhyUnused() =>
@@ -31,18 +47,26 @@ internal static class Rpm
             .Select(words => words[0]).ToHashSet();
     }
 
+    private static List<InstalledPackage> Query(string[] what) => [.. QueryTimes(what).Keys];
+
     // dnf has checked the signatures at the download, and they take most of the time.
-    private static List<InstalledPackage> Query(string[] what)
+    private static Dictionary<InstalledPackage, DateTimeOffset> QueryTimes(string[] what)
     {
         string[] query = ["--query", "--nosignature", "--nodigest", "--queryformat", Format];
         var answer = Tool.TryRun("rpm", [.. query, .. what], s_deadline);
         if (answer.ExitCode != 0)
             throw Tool.Failed("rpm", ["--query", what[0]], answer);
-        return
-        [
-            .. answer.Output.Split('\n').Select(line => line.Split('|')).Where(words => words is ["package", _, _, _])
-                .Select(words => new InstalledPackage(words[1], WithoutZero(words[2]), words[3])),
-        ];
+        var times = new Dictionary<InstalledPackage, DateTimeOffset>();
+        foreach (var line in answer.Output.Split('\n'))
+        {
+            if (line.Split('|') is ["package", var name, var version, var architecture, var time])
+            {
+                _ = uint.TryParse(time, out var seconds);
+                times[new(name, WithoutZero(version), architecture)] = DateTimeOffset.FromUnixTimeSeconds(seconds);
+            }
+        }
+
+        return times;
     }
 
     // dnf prints no epoch of 0.

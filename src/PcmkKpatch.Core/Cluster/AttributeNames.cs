@@ -35,6 +35,15 @@ public static class AttributeNames
     /// <summary>The digests of the approved file, and of the one that is old enough. Private, too.</summary>
     public const string Approved = "kpatch-approved";
 
+    /// <summary>All packages of the node, compressed. Private, too.</summary>
+    public const string Inventory = "kpatch-inventory";
+
+    /// <summary>The versions of the last finished update, compressed. One node is enough. Private, too.</summary>
+    public const string Baseline = "kpatch-baseline";
+
+    /// <summary>Whether the node is behind those, and whether it keeps crashing. Private, too.</summary>
+    public const string Standing = "kpatch-standing";
+
     /// <summary>The running kernel.</summary>
     public const string Kernel = "kpatch-kernel";
 

@@ -1,15 +1,35 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace PcmkKpatch.Core.Cluster;
 
 /// <summary>An installed package.</summary>
 public sealed record InstalledPackage(string Name, string Version, string Architecture)
 {
+    public const string Kernel = "kernel";
+
+    /// <summary>Its version and architecture. For a kernel, that is what uname prints.</summary>
+    [JsonIgnore]
+    public string Release => $"{Version}.{Architecture}";
+
+    /// <summary>Its name, version and architecture, as rpm prints them.</summary>
+    [JsonIgnore]
+    public string Nevra => $"{Name}-{Release}";
+
+    /// <param name="name">The package.</param>
+    /// <param name="release">See <see cref="Release"/>.</param>
+    public static InstalledPackage Of(string name, string release) => release.LastIndexOf('.') is >= 0 and var dot
+        ? new(name, release[..dot], release[(dot + 1)..])
+        : new(name, release, "");
+
+    /// <summary>It has the version of the kernel with that release.</summary>
+    public bool IsFromKernel(string release) => release.Split('+')[0] == Release;
+
     public static bool IsLivePatch(string name) => name.StartsWith("kpatch-patch", StringComparison.Ordinal);
 
     /// <summary>The kernel, or a package that is built with it under its name.</summary>
-    public static bool IsOfKernel(string name) => name.Split('-')[0] == "kernel";
+    public static bool IsOfKernel(string name) => name.Split('-')[0] == Kernel;
 
     /// <summary>The text has only characters that rpm allows in a name or version, and is no option.</summary>
     public static bool IsName(string text) => text is [not ('-' or '.'), ..]
