@@ -54,6 +54,15 @@ internal static class Paths
     /// <summary>The packages of the last updates, and what dnf has printed. Each file begins with an id.</summary>
     public const string Updates = State + "/updates";
 
+    /// <summary>How each request for an update has ended.</summary>
+    public const string UpdateLog = State + "/update-log";
+
+    /// <summary>This boot, and its patches. An orderly shutdown deletes it.</summary>
+    public const string Boot = State + "/boot";
+
+    /// <summary>The last two boots that have ended in a crash.</summary>
+    public const string Crashes = State + "/crashes";
+
     /// <summary>Copies of the patches and approved files that wait for min_age, or that this node follows.</summary>
     public const string Candidates = State + "/candidates";
 
@@ -116,7 +125,7 @@ internal static class Paths
     /// <summary>Its time says up to when pcmk-kpatch-wake.service has seen the versions of the CIB.</summary>
     public const string Woken = Runtime + "/woken";
 
-    /// <summary>Written when this node begins to check itself. Its time says when the next check is due.</summary>
+    /// <summary>What the last self-check was started for. Its time says when the next one is due.</summary>
     public const string SelfChecked = Runtime + "/self-checked";
 
     /// <summary>What this node found out about itself, to be published.</summary>

@@ -17,6 +17,8 @@ internal sealed class UpdateFolder(string folder)
 
     public string RepairMarkOf(string id) => Path.Combine(folder, $"{id}.unrepaired");
 
+    public string BaselineOf(string id) => Path.Combine(folder, $"{id}.baseline");
+
     /// <summary>Null if there is no record of that request.</summary>
     /// <param name="id">The request.</param>
     /// <param name="node">Another node. Null for this one.</param>

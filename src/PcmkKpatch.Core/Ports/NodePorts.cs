@@ -27,7 +27,8 @@ public sealed record NodePorts(
     IHalts Halts,
     ISetup Setup,
     ICandidates Candidates,
-    IReports Reports)
+    IReports Reports,
+    IUpdateMemory Memory)
 {
     /// <summary>What the members of that cluster say of themselves now.</summary>
     public NodeReports ReadReports(ClusterView view) => new(view, Reports.ReadAll(), Trials.ReadHistories);

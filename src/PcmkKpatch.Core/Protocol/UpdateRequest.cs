@@ -20,6 +20,9 @@ public enum UpdateKind
 
     /// <summary>dnf installs the versions that the nodes had before an earlier update.</summary>
     Undo,
+
+    /// <summary>dnf installs the versions of the baseline on the nodes that are behind.</summary>
+    CatchUp,
 }
 
 /// <summary>
@@ -32,6 +35,8 @@ public sealed record UpdateRequest
     /// How long the nodes may take to get ready. After that, a request from an old configuration starts no download.
     /// </summary>
     public static readonly TimeSpan TimeToPrepare = TimeSpan.FromHours(12);
+
+    public const int LongestPurpose = 100;
 
     private const int LongestName = 60;
     private const int LongestReason = 500;
@@ -52,8 +57,26 @@ public sealed record UpdateRequest
     /// <summary>The id of the update that an undo takes back. Empty for the other kinds.</summary>
     public string Undoes { get; init; } = "";
 
-    /// <summary>The packages that an undo is to take back. Empty for all.</summary>
+    /// <summary>The packages that you have named, for an update or an undo. Empty for all.</summary>
     public IReadOnlyList<string> Packages { get; init; } = [];
+
+    /// <summary>The advisories and CVEs that you have named.</summary>
+    public IReadOnlyList<string> Advisories { get; init; } = [];
+
+    public IReadOnlyList<string> Cves { get; init; } = [];
+
+    /// <summary>What you have given as its reason, such as the number of a change. May be empty.</summary>
+    public string Purpose { get; init; } = "";
+
+    /// <summary>It is an update of only what you have named.</summary>
+    public bool IsChosen => !IsUndo && Packages.Count + Advisories.Count + Cves.Count > 0;
+
+    /// <summary>What you would type after the kind of this request, to choose the same.</summary>
+    public IReadOnlyList<string> Choice =>
+    [
+        .. Advisories.SelectMany(id => (string[])["--advisory", id]), .. Cves.SelectMany(id => (string[])["--cve", id]),
+        .. Packages,
+    ];
 
     /// <summary>The node whose failure an undo answers, and the run that the token named. Or null.</summary>
     public Halt? Failure { get; init; }
@@ -109,7 +132,10 @@ public sealed record UpdateRequest
         + $" refused={CibText.Escape(RefusedBy)} why={CibText.Escape(Reason)}"
         + (Digest.Length > 0 ? $" digest={CibText.Escape(Digest)}" : "")
         + (At is { } at ? $" at={CibText.Of(at)}" : "")
-        + (IsUndo ? $" undoes={CibText.Escape(Undoes)} packages={CibText.List(Packages)}" : "")
+        + (IsUndo ? $" undoes={CibText.Escape(Undoes)}" : "")
+        + (IsUndo || IsChosen ? $" packages={CibText.List(Packages)}" : "")
+        + (IsChosen ? $" advisories={CibText.List(Advisories)} cves={CibText.List(Cves)}" : "")
+        + (Purpose.Length > 0 ? $" for={CibText.Escape(Purpose)}" : "")
         + (Failure is { } failure ? $" failed={CibText.Pairs([(failure.Node, failure.Run)])}" : "");
 
     /// <summary>Reads a request. Never throws: unknown text gives a request that <see cref="IsUnreadable"/>.</summary>
@@ -124,6 +150,9 @@ public sealed record UpdateRequest
             At = words.Moment("at"),
             Undoes = words.Text("undoes") ?? "",
             Packages = words.List("packages"),
+            Advisories = words.List("advisories"),
+            Cves = words.List("cves"),
+            Purpose = words.Text("for") ?? "",
             Failure = words.Pairs("failed") is [var (node, run)] ? new Halt(node, run) : null,
             Kernel = words.Text("kernel") ?? "",
             Nodes = words.List("nodes"),
@@ -135,13 +164,17 @@ public sealed record UpdateRequest
             Reason = words.Text("why") ?? "",
         };
         // The ids become file names, and the kernel an argument of dnf.
-        var mayKeepKernel = request.AsksForHook || request.IsUndo || request.Digest.Length > 0;
+        var mayKeepKernel = request.AsksForHook || request.IsUndo || request.IsChosen || request.Digest.Length > 0;
         var isUsable = request.Id.Length > 0 && (request.Id + request.Undoes).All(char.IsAsciiLetterOrDigit)
+            && request.Packages.Concat(request.Advisories).Concat(request.Cves).All(IsPattern)
             && (request.Kernel is [var first, ..] ? char.IsAsciiDigit(first) : mayKeepKernel);
         return isUsable && request.Text == text
             ? request
             : new UpdateRequest { Id = "", Kernel = "", Nodes = [], By = "", Since = default, _unreadable = text };
     }
+
+    /// <summary>It may name a package or an advisory, with wildcards as in dnf, and is no option.</summary>
+    public static bool IsPattern(string word) => InstalledPackage.IsName(word.Replace('*', 'x').Replace('?', 'x'));
 
     /// <summary>The node still has to be updated, or has to tell you why it cannot.</summary>
     public bool IsOpenOn(string node) => IsRefused ? RefusedBy == node : Open.Contains(node);
@@ -161,15 +194,19 @@ public sealed record UpdateRequest
     {
         var kernel = Kernel.Length > 0 ? $" with kernel {Kernel}" : "";
         var which = Packages.Count > 0 ? $" of {string.Join(", ", Packages)}" : "";
-        return Kind switch
+        if (Advisories.Count + Cves.Count > 0)
+            which += $" for {string.Join(", ", Advisories.Concat(Cves))}";
+        var what = Kind switch
         {
-            UpdateKind.All => $"an update{kernel}",
-            UpdateKind.Security => $"security updates{kernel}",
+            UpdateKind.All => $"an update{which}{kernel}",
+            UpdateKind.Security => $"security updates{which}{kernel}",
+            UpdateKind.CatchUp => "a catch-up",
             UpdateKind.Approved => $"the approved packages{kernel}",
             UpdateKind.Undo => $"an undo{which}",
             UpdateKind.Hook => "a run of the hook",
             UpdateKind.HookAndReboot => "a run of the hook with a reboot",
         };
+        return Purpose.Length > 0 ? $"{what} ({Purpose})" : what;
     }
 
     /// <summary>The same with who has requested it, and when.</summary>

@@ -15,6 +15,9 @@ public sealed record PackageChange(string Name, string Architecture, string? Fro
     [JsonIgnore]
     public InstalledPackage? New => To is null ? null : new(Name, To, Architecture);
 
+    public static PackageChange Of(InstalledPackage coming, string? from) =>
+        new(coming.Name, coming.Architecture, from, coming.Version);
+
     public string DescribeVersions() => (From, To) switch
     {
         (null, _) => $"{To} (new)",
@@ -37,6 +40,24 @@ public sealed record SkippedPackage(string Name, string Version, string Reason)
     public override string ToString() => $"{Name} {Version}: {Reason}";
 }
 
+/// <summary>A security advisory whose fix an update brings.</summary>
+/// <param name="Advisory">For example RHSA-2024:0461.</param>
+/// <param name="Severity">low, moderate, important or critical. Null if it has none.</param>
+/// <param name="Cves">Its CVEs.</param>
+public sealed record SecurityFix(string Advisory, string? Severity, IReadOnlyList<string> Cves)
+{
+    /// <summary>Each advisory once, the most severe ones first.</summary>
+    public static IReadOnlyList<SecurityFix> Unite(IEnumerable<SecurityFix> fixes) =>
+    [
+        .. fixes.DistinctBy(fix => fix.Advisory)
+            .OrderByDescending(fix => EnumText.Parse<CveSeverity>(fix.Severity ?? ""))
+            .ThenBy(fix => fix.Advisory, StringComparer.Ordinal),
+    ];
+
+    public override string ToString() => Advisory + (Severity is null ? "" : $" ({Severity})")
+        + (Cves.Count == 0 ? "" : $": {string.Join(", ", Cves)}");
+}
+
 /// <summary>
 /// What a node has downloaded and tested for a request. It is kept after the update, also on the other nodes, for the
 /// report and for an undo.
@@ -45,7 +66,7 @@ public sealed record SkippedPackage(string Name, string Version, string Reason)
 public sealed record PreparedUpdate(string Id)
 {
     /// <summary>The format that this version writes.</summary>
-    public const int KnownFormat = 3;
+    public const int KnownFormat = 4;
 
     public int Format { get; init; } = KnownFormat;
 
@@ -62,6 +83,9 @@ public sealed record PreparedUpdate(string Id)
 
     public IReadOnlyList<SkippedPackage> Skipped { get; init; } = [];
 
+    /// <summary>The advisories that the node has afterwards, and did not have before.</summary>
+    public IReadOnlyList<SecurityFix> Fixes { get; init; } = [];
+
     /// <summary>The new packages that only come because others need them. dnf removes them with those.</summary>
     public IReadOnlyList<InstalledPackage> Dependencies { get; init; } = [];
 
@@ -77,11 +101,19 @@ public sealed record PreparedUpdate(string Id)
     /// <summary>Why this node cannot take part. Null if it can.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>It changes neither a package nor the kernel.</summary>
+    [JsonIgnore]
+    public bool IsEmpty => Changes.Count == 0 && Running == Kernel;
+
     public static string Count(int packages) => packages == 1 ? "1 package" : $"{packages} packages";
 
     /// <summary>The same without the package of its live patch.</summary>
     public PreparedUpdate WithoutPatch() =>
         this with { Patch = null, Changes = [.. Changes.Where(change => !InstalledPackage.IsLivePatch(change.Name))] };
+
+    /// <summary>What a node with these packages has afterwards.</summary>
+    public IReadOnlyList<InstalledPackage> ApplyTo(IEnumerable<InstalledPackage> installed) =>
+        [.. installed.Except(Changes.Select(change => change.Old)).Union(ListArriving()).OfType<InstalledPackage>()];
 
     /// <summary>The packages that go without another version in their place.</summary>
     public IReadOnlyList<InstalledPackage> ListRemoved() =>

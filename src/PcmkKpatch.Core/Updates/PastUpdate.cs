@@ -25,6 +25,16 @@ public sealed class PastUpdate(IReadOnlyDictionary<string, PreparedUpdate> recor
 
     public IReadOnlyDictionary<string, PreparedUpdate> Records => records;
 
+    /// <summary>A node that has only got that update in a catch-up goes back from the catch-up.</summary>
+    /// <param name="id">The update.</param>
+    /// <param name="log">Has its catch-ups.</param>
+    /// <param name="readRecords">Reads what each node has prepared for a request.</param>
+    public static IReadOnlyDictionary<string, PreparedUpdate> FindRecords(
+        string id, UpdateLog log, Func<string, IReadOnlyDictionary<string, PreparedUpdate>> readRecords) =>
+        log.Entries.Where(entry => entry.Kind == UpdateKind.CatchUp && entry.Baseline == id)
+            .Select(entry => entry.Id).Prepend(id).SelectMany(readRecords).GroupBy(one => one.Key, one => one.Value)
+            .ToDictionary(own => own.Key, own => own.FirstOrDefault(record => !record.IsEmpty) ?? own.First());
+
     /// <summary>With patch=package and with approved, a live patch comes whether there is an update or not.</summary>
     public static bool TakesPatchBack(Policy? policy) =>
         policy is null || (policy.Approved is null && !Parameters.IsPackage(policy.Patch));

@@ -81,8 +81,10 @@ internal sealed partial class Records : JsonSerializerContext
             record = record with { Format = 2, Skipped = [], Dependencies = [], InForce = "" };
         if (record is { Format: 2 })
             record = record with { Format = 3, Running = "", Kernel = "" };
+        if (record is { Format: 3 })
+            record = record with { Format = 4, Fixes = [] };
         return record is { Format: Core.Runs.PreparedUpdate.KnownFormat, Running: not null, Kernel: not null }
-            and { Changes: not null, Skipped: not null, Dependencies: not null }
+            and { Changes: not null, Skipped: not null, Dependencies: not null, Fixes: not null }
             ? record
             : throw new JsonException("a newer pcmk-kpatch wrote it: upgrade this node");
     }

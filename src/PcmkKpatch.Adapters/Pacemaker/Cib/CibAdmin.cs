@@ -18,6 +18,9 @@ internal static class CibAdmin
     /// <summary>The id of the nvpair that requests a rehearsal.</summary>
     public const string RehearsalId = "pcmk-kpatch-rehearsal";
 
+    /// <summary>The id of the nvpair with the ends of the last updates.</summary>
+    public const string LogId = "pcmk-kpatch-update-log";
+
     /// <summary>The id of each nvpair with a node's last runs begins with this.</summary>
     public const string HistoryPrefix = "pcmk-kpatch-history-";
 
@@ -166,6 +169,9 @@ internal static class CibAdmin
 
         /// <summary>The requested update, or null.</summary>
         public UpdateRequest? Update { get; init; }
+
+        /// <summary>How the last ones have ended.</summary>
+        public UpdateLog Log { get; init; } = UpdateLog.Empty;
     }
 
     /// <summary>Reads everything that pcmk-kpatch stores in the CIB, with one process.</summary>
@@ -205,6 +211,7 @@ internal static class CibAdmin
         {
             Unreadable = [.. values.Where(IsUnreadable).Select(value => value.Id)],
             Update = Find(CibUpdates.Id) is { } update ? UpdateRequest.Parse(update) : null,
+            Log = UpdateLog.Parse(Find(LogId)),
         };
     }
 

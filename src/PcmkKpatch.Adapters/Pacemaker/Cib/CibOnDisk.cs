@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace PcmkKpatch.Pacemaker;
@@ -59,7 +61,14 @@ internal static class CibOnDisk
         return values;
     }).OrNull() ?? [];
 
-    /// <summary>The same for the backups.</summary>
+    /// <summary>It changes if a quarantine or the log of updates does.</summary>
+    public static ulong ReadMemoryDigest()
+    {
+        var values = ReadValues(CibAdmin.QuarantinePrefix).Append(ReadValue(CibAdmin.LogId));
+        return XxHash64.HashToUInt64(MemoryMarshal.AsBytes(string.Concat(values).AsSpan()));
+    }
+
+    /// <summary>As <see cref="ReadValues"/>, for the backups.</summary>
     public static IEnumerable<string> ReadFormerValues(string prefix) =>
         ListBackups().SelectMany(file => ReadValues(prefix, file));
 

@@ -69,6 +69,7 @@ internal sealed class CibHolds : IHoldStore
         return new HoldsView([.. ours.Holds.Select(stored => stored.Hold)], ours.Quarantines)
         {
             Unreadable = ours.Unreadable,
+            OfVersions = ours.Log.TakenBack,
         };
     }
 

@@ -1,4 +1,4 @@
-using System.IO.Compression;
+using System.Text;
 using System.Text.Json;
 
 namespace PcmkKpatch.Pacemaker;
@@ -19,48 +19,30 @@ internal sealed class CibUpdates : IUpdates
         return CibStore.Swap(Id, from?.Text, to?.Text);
     }
 
-    public string ReadList(string node) => ReadAttribute(AttributeNames.Update, node);
-
-    public PreparedUpdate? ReadRecord(string node) => Unpack(ReadAttribute(AttributeNames.UpdateRecord, node));
-
-    public void Publish(PreparedUpdate? prepared)
-    {
-        var record = prepared is not null && Pack(prepared) is { Length: <= UpdateList.LongestText } text ? text : "";
-        NodeAttributes.PublishPrivately(AttributeNames.UpdateRecord, record);
-        NodeAttributes.PublishPrivately(AttributeNames.Update, prepared is null ? "" : UpdateList.Text(prepared));
-    }
-
-    public void Announce(Notice notice, Policy policy) => _ = Notifier.Announce(notice, policy.Notify);
-
-    private static string Pack(PreparedUpdate prepared)
-    {
-        using var packed = new MemoryStream();
-        using (var gzip = new GZipStream(packed, CompressionLevel.Optimal))
-            JsonSerializer.Serialize(gzip, prepared, Records.Default.PreparedUpdate);
-        return Convert.ToBase64String(packed.ToArray());
-    }
+    public string ReadList(string node) => PackedAttribute.Read(AttributeNames.Update, node);
 
     // Null if it is empty, or from a newer version. The update needs only the list.
-    private static PreparedUpdate? Unpack(string text)
+    public PreparedUpdate? ReadRecord(string node)
     {
+        var json = PackedAttribute.Unpack(PackedAttribute.Read(AttributeNames.UpdateRecord, node));
         try
         {
-            using var packed = new MemoryStream(Convert.FromBase64String(text));
-            using var gzip = new GZipStream(packed, CompressionMode.Decompress);
-            using var json = new MemoryStream();
-            gzip.CopyTo(json);
-            return Records.ReadPrepared(json.ToArray());
+            return Records.ReadPrepared(Encoding.UTF8.GetBytes(json ?? ""));
         }
-        catch (Exception e) when (e is FormatException or InvalidDataException or JsonException)
+        catch (JsonException)
         {
             return null;
         }
     }
 
-    // One node at a time, because the values of all may not fit into one message of attrd.
-    private static string ReadAttribute(string name, string node)
+    public void Publish(PreparedUpdate? prepared)
     {
-        var answer = Tool.TryRun("attrd_updater", ["--query", "--node", node, "--name", name]);
-        return NodeAttributes.Parse(answer.Output).GetValueOrDefault(node, "");
+        var record = prepared is null
+            ? ""
+            : PackedAttribute.Pack(JsonSerializer.Serialize(prepared, Records.Default.PreparedUpdate));
+        NodeAttributes.PublishPrivately(AttributeNames.UpdateRecord, record);
+        NodeAttributes.PublishPrivately(AttributeNames.Update, prepared is null ? "" : UpdateList.Text(prepared));
     }
+
+    public void Announce(Notice notice, Policy policy) => _ = Notifier.Announce(notice, policy.Notify);
 }
