@@ -58,7 +58,7 @@ public sealed record Approval
     /// <summary>The packages of a node that has run this kernel. Its other kernels were not tested.</summary>
     public static IReadOnlyList<InstalledPackage> FindTested(IEnumerable<InstalledPackage> installed, string kernel)
     {
-        bool IsRunning(InstalledPackage package) => kernel.Split('+')[0] == $"{package.Version}.{package.Architecture}";
+        bool IsRunning(InstalledPackage package) => package.IsFromKernel(kernel);
         return
         [
             .. GroupComparable(installed).Select(versions =>

@@ -4,7 +4,10 @@ namespace PcmkKpatch.Core.Approved;
 /// What the worker does for the parameters min_age and approved while it has no run. It keeps what it sees, tells the
 /// other nodes which file it has, and requests the update that this file needs.
 /// </summary>
-internal sealed class Following(NodePorts ports, Policy policy)
+/// <param name="ports">This node.</param>
+/// <param name="policy">The agent's parameters.</param>
+/// <param name="noteWithdrawn">Makes sure that a request never runs again.</param>
+internal sealed class Following(NodePorts ports, Policy policy, Action<UpdateRequest> noteWithdrawn)
 {
     // A repository may get a missing package at any time.
     private static readonly TimeSpan s_betweenTries = TimeSpan.FromHours(1);
@@ -70,8 +73,10 @@ internal sealed class Following(NodePorts ports, Policy policy)
 
     private void Withdraw(UpdateRequest request, string why)
     {
-        if (ports.Updates.Swap(request, null))
-            Announce(Event.UpdateWithdrawn, $"withdrawn, because {why}: {request.DescribeWithOrigin()}");
+        if (!ports.Updates.Swap(request, null))
+            return;
+        Announce(Event.UpdateWithdrawn, $"withdrawn, because {why}: {request.DescribeWithOrigin()}");
+        noteWithdrawn(request);
     }
 
     private void Announce(Event which, string what) =>

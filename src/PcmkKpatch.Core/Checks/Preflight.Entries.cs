@@ -7,6 +7,8 @@ public sealed partial record Preflight
     private IEnumerable<Issue> ForRebootAlone(Func<BootKernel, IEnumerable<Issue>> check) =>
         Work.Changes is [BootKernel planned, ..] ? check(planned) : [];
 
+    private BadChanges Bad => new(Holds.OfPatches, Holds.OfVersions);
+
     private FollowingChecks Following => new(Ports, Policy);
 
     private ReplicaEvidence Evidence => new(Ports, Cluster, Node, Policy, Now.Wall);
@@ -134,9 +136,10 @@ public sealed partial record Preflight
 
     // PatchChecks reports what this node itself has quarantined.
     private IEnumerable<Issue> CheckQuarantine(PatchModule patch) =>
-        Ports.Probation.ReadQuarantined().Contains(patch.BuildId)
-            ? []
-            : FleetChecks.CheckQuarantine(patch, Holds.OfPatches);
+        !Ports.Probation.ReadQuarantined().Contains(patch.BuildId) && Bad.Check(patch) is { } issue ? [issue] : [];
+
+    private IEnumerable<Issue> CheckTakenBack(BootKernel planned) =>
+        Bad.CheckKernel(planned.To) is { } issue ? [issue] : [];
 
     // Only an administrator allows a rollout. A rehearsal need not be allowed.
     private IEnumerable<Issue> CheckPermission() =>

@@ -32,6 +32,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
 
         // May this node reboot?
         new(Scope.Reboot, Stage.Acquire, on => on.CheckRetryDelay()),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckTakenBack)),
         new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckFirstTime)),
         new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckSameKernel)),
         new(Scope.Reboot, Stage.Acquire, on => RebootSafety.CheckSetup(on.Ports, on.Cluster, on.Node)),

@@ -27,8 +27,13 @@ public sealed class TrialPlanner(NodeReports reports)
             .Select(subject => subject with { Update = null })
             .Where(part => !isUndo || (part.Patch is { } patch && own?.Had.Contains(patch) != true))
             .Where(part => own?.Has.Includes(part) != true);
+        // The nodes of an update may have different kernels. And a node that has missed an undo gets another one.
+        var alike = Members.Select(other => reports.Of(other.Name)?.Has).OfType<Possession>()
+            .Where(has => has.Update is not null && (has.Update == wanted.Update || (isUndo && has.IsUndo)))
+            .Where(_ => isUndo || FindPatched(node, whole[^1]).Count == 0)
+            .Select(has => new TrialSubject(has.Kernel, Patch: null) { Update = has.Update });
         var (subjects, nodes) = (new List<TrialSubject>(), new HashSet<string>());
-        foreach (var subject in whole.Concat(parts))
+        foreach (var subject in whole.Concat(parts).Concat(alike))
         {
             var patched = FindPatched(node, subject);
             if (!nodes.IsSupersetOf(patched))

@@ -50,6 +50,9 @@ public sealed record Quarantine(string Node, string Boot, string Patch, string B
 /// <param name="OfPatches">The patches that no node loads.</param>
 public sealed record HoldsView(IReadOnlyList<Hold> OfNodes, IReadOnlyList<Quarantine> OfPatches)
 {
+    /// <summary>The versions that no node gets.</summary>
+    public IReadOnlyList<InstalledPackage> OfVersions { get; init; } = [];
+
     /// <summary>The names of the quarantines and histories that this version cannot read.</summary>
     public IReadOnlyList<string> Unreadable { get; init; } = [];
 }

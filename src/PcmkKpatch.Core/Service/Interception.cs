@@ -12,6 +12,8 @@ public sealed record ArrivalView
     /// <summary>You keep the agent off this node.</summary>
     public bool IsAvoided { get; init; }
 
+    public BadChanges Bad { get; init; } = BadChanges.None;
+
     /// <summary>Null if there is none.</summary>
     public required Token? Token { get; init; }
 
@@ -47,6 +49,8 @@ public sealed record Interception(string Line, bool NeedsYou = false)
                 return new($"{name} is not loaded, because it or a newer patch is in force");
         }
 
+        if (view.Patch is PatchChoice.Found(var patch) && view.Bad.Check(patch) is { } bad)
+            return new($"{name} is not loaded: {bad.Why}; see: pcmk-kpatch quarantine");
         // The agent reports that itself.
         if (view.IsRemote)
             return new($"{name} is not loaded, because this is a remote node; {Catalogue.HowToPatchByHand}");

@@ -42,8 +42,7 @@ public static class UpdateChecks
         string node, IReadOnlyList<InstalledPackage> installed, PreparedUpdate own,
         IEnumerable<(string Node, IReadOnlyList<(string Name, string Version)> Packages)> others)
     {
-        var afterwards = installed.Except(own.Changes.Select(change => change.Old))
-            .Concat(own.Changes.Select(change => change.New)).OfType<InstalledPackage>()
+        var afterwards = own.ApplyTo(installed)
             .ToLookup(package => package.Name, package => package.Version, StringComparer.Ordinal);
         return others.SelectMany(other => other.Packages
             .Where(theirs => afterwards.Contains(theirs.Name) && !afterwards[theirs.Name].Contains(theirs.Version))

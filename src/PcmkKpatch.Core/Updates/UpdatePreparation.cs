@@ -9,17 +9,23 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
 {
     private string Node => ports.Host.Node;
 
+    private UpdateMemory Memory => new(ports, clock);
+
     /// <summary>Makes at most one change. The next step reads again what is left to do.</summary>
     public void Step(Policy policy)
     {
-        new Following(ports, policy).Step();
-        if (ports.Updates.Read() is not { IsRefused: false } request || !request.IsOpenOn(Node))
+        new Following(ports, policy, ended => Memory.NoteEnd(ended, withdrawnBy: Node)).Step();
+        var request = ports.Updates.Read();
+        // If this node has downloads but no request, that has just ended.
+        var log = request is not null || ports.Updater.HasDownloads() ? Memory.Refresh() : UpdateLog.Empty;
+        if (request is not { IsRefused: false } || !request.IsOpenOn(Node) || log.Find(request.Id) is not null)
         {
             CleanUp();
             return;
         }
 
-        Note(request, request.IsAgreed ? WatchAgreed(request, ports.Journal.ReadLast()) : Prepare(request, policy));
+        var next = request.IsAgreed ? WatchAgreed(request, ports.Journal.ReadLast()) : Prepare(request, policy);
+        Note(request, next, policy);
     }
 
     /// <summary>
@@ -29,18 +35,29 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
     public void NoteEnd(Run run) => _ = Fact.Try(() =>
     {
         if (run.Update is not null && ports.Updates.Read() is { IsAgreed: true } request && request.IsOpenOn(Node))
-            Note(request, WatchAgreed(request, run));
+            Note(request, WatchAgreed(request, run), run.Policy);
         return true;
     });
 
-    private void Note(UpdateRequest request, UpdateRequest? next)
+    private void Note(UpdateRequest request, UpdateRequest? next, Policy policy)
     {
-        if (next == request || !ports.Updates.Swap(request, next) || next?.IsOpenOn(Node) == true)
+        if (next is null)
+            ports.Updates.Announce(DescribeEnd(request, Memory.NoteEnd(request, withdrawnBy: null)), policy);
+        // Another node may delete a request that has ended.
+        if (next == request || (!ports.Updates.Swap(request, next) && next is not null) || next?.IsOpenOn(Node) == true)
             return;
         // An exclusion may keep a package behind the file for good.
         if (request.Kind == UpdateKind.Approved)
             Following.NoteFollowed(ports.Candidates, request.Digest);
         CleanUp();
+    }
+
+    private Notice DescribeEnd(UpdateRequest request, EndedUpdate entry)
+    {
+        var done = $"done on {string.Join(", ", entry.Done)}: {request.Describe()}";
+        return entry.Behind.Count > 0 && Catalogue.FleetBehind.With(entry.Behind) is var behind
+            ? new(Event.NodesBehind, Node, $"{done}. But {behind.Why}; {Checks.Step.Of(behind)}")
+            : new(Event.UpdateFinished, Node, done);
     }
 
     private UpdateRequest? WatchAgreed(UpdateRequest request, Run? last)
@@ -110,10 +127,12 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
                 ports.Updater.KeepCopy(other, record);
         }
 
-        // In an undo, each node returns to its own versions.
-        var issues = UpdateChecks.CheckVersions(
-            Node, ports.Updater.ReadInstalled(), prepared, request.IsUndo ? [] : others);
-        return ReadyUnless(request, issues.FirstOrDefault() ?? FindWhyNoReboot(policy));
+        // In an undo, each node returns to its own versions. In a catch-up, one may be ahead of the baseline.
+        if (request.Kind is UpdateKind.Undo or UpdateKind.CatchUp)
+            others.Clear();
+        var issues = UpdateChecks.CheckVersions(Node, ports.Updater.ReadInstalled(), prepared, others);
+        var isUntouched = request.Kind == UpdateKind.CatchUp && prepared.IsEmpty;
+        return ReadyUnless(request, issues.FirstOrDefault() ?? (isUntouched ? null : FindWhyNoReboot(policy)));
     }
 
     private UpdateRequest ReadyUnless(UpdateRequest request, Issue? issue) => issue is null

@@ -326,5 +326,5 @@ public sealed partial class PreflightTests
 
     private static NodePorts PortsOf(FakeForecast forecast) => new(
         null!, null!, null!, forecast, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
-        null!, null!, null!, null!, null!, null!, null!, null!);
+        null!, null!, null!, null!, null!, null!, null!, null!, null!);
 }

@@ -8,12 +8,11 @@ public sealed class Halts(IHalts halts)
 
     /// <summary>Comes before the token is freed, because a node may take it at once.</summary>
     /// <param name="token">The token.</param>
-    /// <param name="seen">The quarantines that you acknowledge.</param>
-    public void Resume(Token? token, params IEnumerable<Quarantine> seen)
+    /// <param name="seen">The ids of the quarantines and crashes that you acknowledge.</param>
+    public void Resume(Token? token, params IEnumerable<string> seen)
     {
         var runs = halts.ReadPublished().Values.Select(halt => halt.Run)
-            .Concat(token is { State: TokenState.Halted } ? [token.Run] : [])
-            .Concat(seen.Select(quarantine => quarantine.Id)).ToList();
+            .Concat(token is { State: TokenState.Halted } ? [token.Run] : []).Concat(seen).ToList();
         var before = halts.ReadResumed();
         if (runs.Except(before).Any())
             halts.WriteResumed([.. runs.Union(before).Take(MostResumed)]);

@@ -51,6 +51,8 @@ internal sealed class UndoSteps(RunContext context) : PhaseSteps(context)
         if (Ports.Updates.Read() is not { IsUndo: true } request)
             return null;
         new UpdatePreparation(Ports, Clock).Step(parked.Policy);
+        if (Ports.Memory.ReadKept().Find(request.Id) is not null)
+            return null;
         var task = request.At > Now.Wall ? null : DueWork.ReadUpdate(request, Ports.Kernel.Read(), Ports);
         // This node is drained, so it must not wait for a repository. It still has the patch of its former kernel.
         var offline = parked.Policy with { Patch = Parameters.WithoutDnf(parked.Policy.Patch) };

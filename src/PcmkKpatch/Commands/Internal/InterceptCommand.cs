@@ -42,6 +42,7 @@ internal static class InterceptCommand
             // To read the name of this node is slow, and rarely matters.
             IsAvoided = known is { KeptAway.Count: > 0 }
                 && AgentChecks.FindKeptAway(known, services.Host.NameOfNode()) is not null,
+            Bad = Fact.Try(StoredMemory.ReadBadChanges).OrNull() ?? BadChanges.None,
             Token = CibOnDisk.Read().Token,
             Patch = file is null ? new PatchChoice.None() : SysKernel.Open(file),
             Kernel = Fact.Try(services.Kernel.ReadBriefly),

@@ -22,11 +22,14 @@ internal static class RestorePatchCommand
         // Law 3.
         if (SystemdUnits.MayClusterRun())
             return Terminal.Refuse("the cluster runs on this node, so only a run may load a patch");
+        _ = SelfCheckCommand.CheckBoot(ports);
         var keeper = new PatchKeeper(ports);
         foreach (var line in keeper.LoadPersisted(Thread.Sleep))
             Terminal.Print(line);
         if (keeper.RestoreAtBoot(Thread.Sleep) is { } result)
             Terminal.Print(result);
+        // The self-check repeats it.
+        _ = Attempt.Run(new CrashLog(new BootNotes(), ports, ThisHost.Now).NoteThisBoot);
         return Exit.NothingToDo;
     }
 }
