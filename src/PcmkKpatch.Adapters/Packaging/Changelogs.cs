@@ -34,8 +34,8 @@ internal static class Changelogs
             .SelectMany(patch => ReadPatch(running.Release, patch.Name)).Distinct(),
     ];
 
-    // The package may have been updated since the patch was loaded. Its changelog still has the older version.
-    private static IReadOnlyList<string> ReadPatch(string release, string patch)
+    /// <summary>The package may have been updated since the load. Its changelog still has the older version.</summary>
+    public static IReadOnlyList<string> ReadPatch(string release, string patch)
     {
         var folder = $"{PatchFolders.OfPackages}/{release}";
         var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.ko") : [];

@@ -104,8 +104,8 @@ internal sealed class DnfKernels
             : null;
     }
 
-    // The packages of which each kernel has its own version, such as kernel-modules-extra, but not kernel-tools.
-    private IEnumerable<DnfPackage> FindParts(string release) => _cores[release].FirstOrDefault()?.Id is { } core
+    /// <summary>The packages of which each kernel has its own, such as kernel-core, but not kernel-tools.</summary>
+    public IEnumerable<DnfPackage> FindParts(string release) => _cores[release].FirstOrDefault()?.Id is { } core
         ? _byVersion[core.Version].Where(one => one.Id.Architecture == core.Architecture && IsPart(one.Id.Name))
         : [];
 

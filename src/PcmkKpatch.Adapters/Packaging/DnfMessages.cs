@@ -34,6 +34,17 @@ internal sealed record ResolveQuestion() : DnfQuestion("resolve")
 {
     public UpgradeScope Upgrade { get; init; }
 
+    /// <summary>The updates are only of these packages, as in "dnf upgrade PACKAGE". Empty for all.</summary>
+    public IReadOnlyList<string> Names { get; init; } = [];
+
+    /// <summary>With one of these, or of the CVEs, an update counts as with "--advisory" and "--cve".</summary>
+    public IReadOnlyList<string> Advisories { get; init; } = [];
+
+    public IReadOnlyList<string> Cves { get; init; } = [];
+
+    /// <summary>For "find_upgrades": the packages of a node, which need not be this one.</summary>
+    public IReadOnlyList<InstalledPackage> Packages { get; init; } = [];
+
     public IReadOnlyList<InstalledPackage> Install { get; init; } = [];
 
     public IReadOnlyList<InstalledPackage> InstallIfPossible { get; init; } = [];
@@ -64,6 +75,17 @@ internal sealed record PackagesQuestion(string Ask, IReadOnlyList<InstalledPacka
 internal sealed record DownloadQuestion(IReadOnlyList<InstalledPackage> Packages, string Folder)
     : DnfQuestion("download");
 
+internal sealed record AdvisoriesQuestion(IReadOnlyList<string> Ids) : DnfQuestion("find_advisories");
+
+/// <param name="Names">The names of the packages that each of your words stands for.</param>
+/// <param name="Known">The advisories and CVEs that a repository has.</param>
+/// <param name="Kernels">The chosen versions of the kernel's packages, and of live patches.</param>
+internal sealed record DnfMatches(
+    IReadOnlyDictionary<string, IReadOnlyList<string>> Names, IReadOnlyList<string> Known,
+    IReadOnlyList<InstalledPackage> Kernels);
+
+internal sealed record DnfUpgrades(IReadOnlyList<DnfArrival> Upgrades);
+
 /// <summary>What comes instead of an answer. The script ends after it.</summary>
 /// <param name="Error">dnf's message.</param>
 /// <param name="LockedBy">The process that holds one of dnf's locks.</param>
@@ -92,6 +114,8 @@ internal sealed record DnfAdvisory(
     IReadOnlyList<string> References)
 {
     public CveSeverity? ParseSeverity() => EnumText.Parse<CveSeverity>(Severity.ToLowerInvariant());
+
+    public PackageFix ToFix() => new(Id, PlainText.Clean(Advisory, 40), ParseSeverity(), ListCves());
 
     public IReadOnlyList<string> ListCves() =>
         [.. References.Where(reference => CveText.FindAll(reference) is [var id] && id == reference).Distinct()];
@@ -155,6 +179,9 @@ internal sealed record DnfFiles(IReadOnlyList<DnfFile> Files);
 [JsonSerializable(typeof(ResolveQuestion))]
 [JsonSerializable(typeof(PackagesQuestion))]
 [JsonSerializable(typeof(DownloadQuestion))]
+[JsonSerializable(typeof(AdvisoriesQuestion))]
+[JsonSerializable(typeof(DnfMatches))]
+[JsonSerializable(typeof(DnfUpgrades))]
 [JsonSerializable(typeof(DnfFixes))]
 [JsonSerializable(typeof(DnfOffers))]
 [JsonSerializable(typeof(DnfFailure))]

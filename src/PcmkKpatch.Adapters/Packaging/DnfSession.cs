@@ -77,10 +77,22 @@ internal sealed class DnfSession : IDisposable
     public IReadOnlyList<PackageFix>? ListFixes(IEnumerable<InstalledPackage> packages)
     {
         var found = Ask(new PackagesQuestion("list_fixes", [.. packages]), DnfJson.Default.DnfFixes);
-        return found.HasAdvisories
-            ? [.. found.Fixes.Select(fix => new PackageFix(fix.Id, fix.Advisory, fix.ParseSeverity(), fix.ListCves()))]
-            : null;
+        return found.HasAdvisories ? [.. found.Fixes.Select(fix => fix.ToFix())] : null;
     }
+
+    /// <summary>Each package of the advisories with these ids, and of those about these CVEs.</summary>
+    public IReadOnlyList<PackageFix> FindAdvisories(IReadOnlyList<string> ids) =>
+        [.. Ask(new AdvisoriesQuestion(ids), DnfJson.Default.DnfFixes).Fixes.Select(fix => fix.ToFix())];
+
+    /// <summary>What the names, advisories and CVEs of that question stand for.</summary>
+    public DnfMatches Match(ResolveQuestion question) =>
+        Ask(question with { Ask = "match" }, DnfJson.Default.DnfMatches);
+
+    /// <summary>The newest versions that the question allows for these packages. The solver is not asked.</summary>
+    public IReadOnlyList<DnfArrival> FindUpgrades(ResolveQuestion question, IReadOnlyList<InstalledPackage> packages) =>
+        packages.Count == 0
+            ? []
+            : Ask(question with { Ask = "find_upgrades", Packages = packages }, DnfJson.Default.DnfUpgrades).Upgrades;
 
     public DnfTransaction Resolve(ResolveQuestion question) => Ask(question, DnfJson.Default.DnfTransaction);
 

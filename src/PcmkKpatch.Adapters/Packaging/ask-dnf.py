@@ -3,6 +3,7 @@
 Each line of its input is a question in JSON, and gets one line as its answer. DnfMessages.cs explains their members.
 It must run with Python 3.6 and dnf 4.4.2, which RHEL 8.4 has."""
 
+import contextlib
 import json
 import os
 import re
@@ -160,14 +161,75 @@ class View:
                 "with_advisories": [name for name in names if advised.filter(reponame=name)],
                 "upgrades": [describe(package, repository=package.reponame) for package in self.sack.query().filter(upgrades_by_priority=True).latest()]}
 
+    def find_advised(self, packages: Iterable[Any]) -> Any:
+        """Each version of these packages that an advisory names. One package finds those of all its versions."""
+        each = {(one.name, one.arch): one for one in packages}
+        return self.query().filter(pkg=list(each.values())).get_advisory_pkgs(hawkey.LT | hawkey.EQ | hawkey.GT)
+
+    def keep_newer(self, found: Iterable[Any], packages: List[Json]) -> List[Any]:
+        versions = {(one["name"], one["architecture"]): one["version"] for one in packages}
+        return [one for one in found if self.sack.evr_cmp(one.evr, versions.get((one.name, one.arch), one.evr)) > 0]
+
     def list_fixes(self, question: Json) -> Json:
         """The security advisories about newer versions of these packages."""
-        versions = {(one["name"], one["architecture"]): one["version"] for one in question["packages"]}
-        # Each package finds the advisories of all its versions.
-        each = {(one.name, one.arch): one for one in self.query().filter(name=[name for name, _ in versions])}
-        found = self.query().filter(pkg=list(each.values())).get_advisory_pkgs(hawkey.LT | hawkey.EQ | hawkey.GT)
-        newer = (self.describe_advisory(one) for one in found if self.sack.evr_cmp(one.evr, versions.get((one.name, one.arch), one.evr)) > 0)
+        found = self.find_advised(self.query().filter(name=[one["name"] for one in question["packages"]]))
+        newer = map(self.describe_advisory, self.keep_newer(found, question["packages"]))
         return {"has_advisories": bool(found), "fixes": [one for one in newer if one["is_security"]]}
+
+    def filter_advised(self, query: Any, advisories: List[str], cves: List[str]) -> Any:
+        """The versions that have the fix of one of these."""
+        found = query.filter(empty=True)
+        for key, ids in (("advisory__gte", advisories), ("advisory_cve__gte", cves)):
+            found = found.union(query.filter(**{key: ids})) if ids else found
+        return found
+
+    def keep_chosen(self, fixes: Iterable[Any], ids: Iterable[str], with_security: bool = False) -> Iterable[Any]:
+        """Those of an advisory with one of these ids or CVEs. The advisory of a kernel has hundreds of CVEs."""
+        wanted = set(ids)
+        chosen: Dict[str, bool] = {}
+        for fix in fixes:
+            advisory = fix.get_advisory(self.sack)
+            if advisory.id not in chosen:
+                chosen[advisory.id] = ((with_security and advisory.type == hawkey.ADVISORY_SECURITY) or advisory.id in wanted
+                                       or (bool(wanted) and any(one.id in wanted for one in advisory.references)))
+            if chosen[advisory.id]:
+                yield fix
+
+    def find_advisories(self, question: Json) -> Json:
+        """Each package of the advisories with these ids or CVEs."""
+        ids = question["ids"]
+        cves = [one for one in ids if one.startswith("CVE-")]
+        found = self.keep_chosen(self.find_advised(self.filter_advised(self.query(), list(set(ids) - set(cves)), cves)), ids)
+        return {"has_advisories": True, "fixes": [self.describe_advisory(one) for one in found if one.arch not in ("src", "nosrc")]}
+
+    def find_named(self, word: str) -> Any:
+        return dnf.subject.Subject(word).get_best_solution(self.sack, query=self.query(), with_filenames=False)["query"]
+
+    def narrow(self, query: Any, question: Json) -> Any:
+        """Only the packages that the question names, if it names any."""
+        return query.filter(pkg=[one for word in question["names"] for one in self.find_named(word)]) if question["names"] else query
+
+    def match(self, question: Json) -> Json:
+        """What the names, advisories and CVEs stand for."""
+        ids = question["advisories"] + question["cves"]
+        kernels = self.narrow(self.query().filter(name__glob=["kernel*", PATCH + "*"]), question)
+        return {"names": {word: sorted({one.name for one in self.find_named(word)}) for word in question["names"]},
+                "known": [one for one in ids if self.filter_advised(self.query(), [one], [one])],
+                "kernels": [describe(one)["id"] for one in (self.filter_advised(kernels, ids, ids) if ids else kernels)]}
+
+    def keep_wanted(self, packages: List[Any], fixes: Iterable[Any], question: Json) -> List[Any]:
+        """If the question only wants some fixes: the packages for which one of these is among them."""
+        ids, with_security = question["advisories"] + question["cves"], question["upgrade"] == "security"
+        names = {fix.name for fix in self.keep_chosen(fixes, ids, with_security)} if ids or with_security else None
+        return [one for one in packages if names is None or one.name in names]
+
+    def find_upgrades(self, question: Json) -> Json:
+        """The newest versions that the question allows for these packages, which need not be installed here."""
+        offered = self.sack.query().available().filter(name=[one["name"] for one in question["packages"]])
+        newest = self.keep_newer(self.narrow(offered.difference(self.find_hidden(question)), question).latest(), question["packages"])
+        wanted = self.keep_wanted(newest, self.keep_newer(self.find_advised(newest), question["packages"]), question)
+        beside = set(self.query().filter(provides=self.base.conf.installonlypkgs))
+        return {"upgrades": [describe(one, bytes=one.downloadsize, is_install_only=one in beside, is_dependency=False) for one in wanted]}
 
     def look_up(self, question: Json) -> Json:
         """Which of these packages the repositories have, and which of them an exclusion or a version lock hides."""
@@ -183,12 +245,15 @@ class View:
         keys = {(one["name"], one["version"], one["architecture"]) for one in ids}
         return self.query().filter(pkg=[one for one in self.query().installed().filter(name=[key[0] for key in keys]) if key_of(one) in keys])
 
+    def find_hidden(self, question: Json) -> Any:
+        available = self.sack.query().available()
+        if question["only"] is not None:
+            return available.difference(self.find_all(question["only"])).apply()
+        return self.find_all(question["hide"]).union(available.filter(name=question["keep"])).apply()
+
     def resolve(self, question: Json) -> Json:
         """What a transaction would change, or why it is impossible."""
-        available = self.sack.query().available()
-        hidden = self.find_all(question["hide"]).union(available.filter(name=question["keep"])).apply()
-        if question["only"] is not None:
-            hidden = available.difference(self.find_all(question["only"])).apply()
+        hidden = self.find_hidden(question)
         self.base.reset(goal=True)
         self.sack.add_excludes(hidden)
         try:
@@ -206,12 +271,8 @@ class View:
         base.conf.install_weak_deps = self.settings[1] and question["upgrade"] != "none"
         for package in base.add_remote_rpms(question["files"]):
             base.package_install(package)
-        if question["upgrade"] == "security" and hasattr(base, "add_security_filters"):
-            base.add_security_filters("gte", types=["security"])
-        elif question["upgrade"] == "security":
-            base._update_security_filters = [self.sack.query().upgrades().filter(advisory_type__gte="security")]
         if question["upgrade"] != "none":
-            base.upgrade_all()
+            self.add_upgrades(question)
         for key, same in self.find(self.sack.query(), question["install"]).items():
             if not same:
                 raise dnf.exceptions.MarkingError("no repository has {}-{}.{}, or a version lock hides it".format(*key))
@@ -222,6 +283,21 @@ class View:
             base.goal.erase(package)
         if question["may_remove"]:
             base.goal.add_protected(self.query().installed().difference(self.find_installed(question["may_remove"])))
+
+    def add_upgrades(self, question: Json) -> None:
+        """As "dnf upgrade" with these names and options. Another node may have a package that this one lacks."""
+        base, types = self.base, ["security"] if question["upgrade"] == "security" else []
+        if hasattr(base, "add_security_filters"):
+            base.add_security_filters("gte", types=types, advisory=question["advisories"], cves=question["cves"])
+        elif types or question["advisories"] or question["cves"]:
+            upgrades = self.sack.query().upgrades()
+            advised = self.filter_advised(upgrades, question["advisories"], question["cves"])
+            base._update_security_filters = [advised, upgrades.filter(advisory_type__gte=types)] if types else [advised]
+        if not question["names"]:
+            base.upgrade_all()
+        for word in question["names"]:
+            with contextlib.suppress(dnf.exceptions.MarkingError):
+                base.upgrade(word)
 
     def describe_transaction(self, question: Json, hidden: Any) -> Json:
         transaction = self.base.transaction
@@ -238,17 +314,14 @@ class View:
         """The newest version of each package that the question is about, unless the transaction has it."""
         if question["upgrade"] == "none":
             return []
-        newest = self.query().difference(hidden).filter(upgrades_by_priority=True).latest()
+        newest = self.narrow(self.query().difference(hidden), question).filter(upgrades_by_priority=True).latest()
         keys = {key_of(package) for package in arriving}
         obsolete = {package.name for package in leaving} - {package.name for package in arriving}
         skipped = {key_of(package): package for package in newest if key_of(package) not in keys and package.name not in obsolete}.values()
-        if question["upgrade"] == "all":
-            return skipped
-        fixes = self.query().installed().latest().get_advisory_pkgs(hawkey.GT)
         versions = {package.name: package.evr for package in arriving}
-        names = {fix.name for fix in fixes if fix.get_advisory(self.sack).type == hawkey.ADVISORY_SECURITY
-                 and (fix.name not in versions or self.sack.evr_cmp(versions[fix.name], fix.evr) < 0)}
-        return [package for package in skipped if package.name in names]
+        fixes = self.query().installed().latest().get_advisory_pkgs(hawkey.GT) if skipped else []
+        left = (fix for fix in fixes if fix.name not in versions or self.sack.evr_cmp(versions[fix.name], fix.evr) < 0)
+        return self.keep_wanted(list(skipped), left, question)
 
     def explain(self, package: Any, arriving: Set[Any]) -> Optional[str]:
         """Why the solver cannot add the package to the transaction. None if an exclusion or a version lock hides it."""

@@ -8,6 +8,11 @@ internal sealed record UpdatePreview(DnfTransaction Transaction, IReadOnlyList<S
 {
     public IReadOnlyList<PackageChange> Changes { get; } = Transaction.ListChanges();
 
+    /// <summary>What dnf was asked. Null if it was given exact versions.</summary>
+    public ResolveQuestion? Question { get; init; }
+
+    public bool ChangesPatch => Changes.Any(change => InstalledPackage.IsLivePatch(change.Name));
+
     /// <summary>How large their files are.</summary>
     public long Bytes => Transaction.Arriving.Sum(package => package.Bytes);
 }
@@ -31,17 +36,20 @@ internal sealed class DnfUpdate
     private readonly string _node;
     private readonly string _running;
     private readonly bool _withPatch;
-    private readonly DnfKernels _kernels;
+    private readonly BadChanges _bad;
+    private readonly KernelOffers _offers;
 
     /// <param name="dnf">The view.</param>
     /// <param name="node">This node, for messages.</param>
     /// <param name="running">Its kernel.</param>
     /// <param name="withPatch">The update also has the package with the live patch for its kernel.</param>
-    public DnfUpdate(DnfSession dnf, string node, KernelView running, bool withPatch)
+    /// <param name="bad">What it skips.</param>
+    public DnfUpdate(DnfSession dnf, string node, KernelView running, bool withPatch, BadChanges bad)
     {
-        (_dnf, _node, _running, _withPatch) = (dnf, node, running.Release, withPatch);
-        _kernels = dnf.ListKernels(running.Release);
-        var view = RebootReader.Read(running, Fact.Known<KernelOffers?>(_kernels.Offers), isPatchDue: false);
+        (_dnf, _node, _running, _withPatch, _bad) = (dnf, node, running.Release, withPatch, bad);
+        Kernels = dnf.ListKernels(running.Release);
+        _offers = bad.Restrict(Kernels.Offers);
+        var view = RebootReader.Read(running, Fact.Known<KernelOffers?>(_offers), isPatchDue: false);
         // Without your lists, the kernel might be the wrong one.
         if (view.Severities.Unknown is { } ofSeverities)
             throw new UpdateRefusedException(Catalogue.CveSeveritiesUnknown.With(ofSeverities));
@@ -51,6 +59,10 @@ internal sealed class DnfUpdate
     }
 
     public KernelChoice Choice { get; }
+
+    public DnfKernels Kernels { get; }
+
+    public DnfForecast Forecast => new(_dnf, Kernels);
 
     /// <summary>Why this node cannot be updated at all. Null if it can.</summary>
     public static string? FindObstacle()
@@ -62,26 +74,55 @@ internal sealed class DnfUpdate
             : Dnf.FindWhyReadOnly();
     }
 
-    /// <param name="kernel">The kernel after the update.</param>
-    /// <param name="isSecurityOnly">Only security updates.</param>
+    /// <param name="request">Any request but an undo. If its kernel is empty, this node keeps its own.</param>
+    /// <param name="file">The approved file that it names, or the baseline of a catch-up. Null if it has none.</param>
     /// <exception cref="UpdateRefusedException">It is impossible, or it cannot be known what is needed.</exception>
-    public UpdatePreview Preview(string kernel, bool isSecurityOnly) => Upgrade(
-        Pin(kernel, FindPatch(kernel)) with { Upgrade = isSecurityOnly ? UpgradeScope.Security : UpgradeScope.All },
-        kernel,
-        FindSkippedKernel(kernel, isSecurityOnly));
+    public UpdatePreview Preview(UpdateRequest request, Approval? file)
+    {
+        if (request.Kind is UpdateKind.Approved or UpdateKind.CatchUp)
+            return Preview(request.Kind == UpdateKind.CatchUp ? file!.ChooseKernel(_running) : request.Kernel, file!);
+        // With an approved file, only the packages change that it does not name.
+        if (file is not null)
+        {
+            var unlisted = Pin(_running, patch: null) with { Keep = file.ListNames() };
+            return Upgrade(DnfChoice.Narrow(unlisted, request), _running, leftOut: []);
+        }
 
-    /// <summary>The security updates of the packages that this file does not name. The kernel stays.</summary>
-    public UpdatePreview PreviewUnlisted(Approval approved) => Upgrade(
-        Pin(_running, patch: null) with { Upgrade = UpgradeScope.Security, Keep = approved.ListNames() }, _running, []);
+        var kernel = request.Kernel.Length > 0 ? request.Kernel : _running;
+        if (!request.IsChosen)
+        {
+            var skipped = FindSkippedKernel(kernel, isSecurityOnly: request.Kind == UpdateKind.Security);
+            return Upgrade(DnfChoice.Narrow(Pin(kernel, FindPatch(kernel)), request), kernel, skipped);
+        }
+
+        // A change board gets no live patch that it has not approved, unless the new kernel needs one.
+        var withPatch = request.Kernel.Length > 0 || new DnfChoice(_dnf, request).HasPatch(Kernels, kernel);
+        return Upgrade(DnfChoice.Narrow(Pin(kernel, withPatch ? FindPatch(kernel) : null), request), kernel, []);
+    }
+
+    /// <summary>What another node lacks of that file.</summary>
+    public IReadOnlyList<PackageChange> FindBehind(Approval file, IReadOnlyList<InstalledPackage> there, string running)
+    {
+        var parts = Kernels.FindParts(file.Kernel).Select(part => part.Id).ToHashSet();
+        var coming = ListAllowed(_dnf, file.FindBehind(there), _bad).Allowed;
+        if ((coming.Count > 0 || file.ChooseKernel(running) != running) && FindPatch(file, there) is { } patch)
+            coming.Add(patch);
+        var own = there.ToLookup(one => (one.Name, one.Architecture), one => one.Version);
+        string? FindOld(InstalledPackage one) => own[(one.Name, one.Architecture)].Max(RpmVersion.Order);
+        return coming.ConvertAll(one => PackageChange.Of(one, parts.Contains(one) ? null : FindOld(one)));
+    }
 
     private UpdatePreview Upgrade(ResolveQuestion question, string kernel, IEnumerable<SkippedPackage> leftOut)
     {
+        var takenBack = FindTakenBack(question);
+        question = question with { Hide = [.. question.Hide, .. _bad.Versions] };
         var found = _dnf.Resolve(question);
         if (found.Problem is not null)
         {
             // A package may need a kernel that we leave out. Any other conflict also stops "dnf upgrade".
             var patches = question.Hide.Where(package => InstalledPackage.IsLivePatch(package.Name));
-            RequirePossible(_dnf.Resolve(new ResolveQuestion { Upgrade = question.Upgrade, Hide = [.. patches] }));
+            var plain = question with { Hide = [.. patches], Install = [], InstallIfPossible = [], Keep = [] };
+            RequirePossible(_dnf.Resolve(plain));
             found = _dnf.Resolve(question with { MaySkip = true });
         }
 
@@ -89,21 +130,40 @@ internal sealed class DnfUpdate
         var ofDnf = found.Skipped.ExceptBy(question.Hide, skip => skip.Id).Select(skip => new SkippedPackage(
             skip.Id.Name, skip.Id.Version,
             skip.Reason?.KeepAfter("dnf cannot install it", $"dnf:{skip.Id.Name}") ?? $"{DnfKernels.Held} it"));
-        List<SkippedPackage> skipped = [.. ofDnf, .. leftOut, .. FindDoubts(found, question)];
-        return new(found, [.. skipped.Distinct().OrderBy(skip => skip.Name, StringComparer.Ordinal)], kernel);
+        List<SkippedPackage> skipped = [.. ofDnf, .. leftOut, .. takenBack, .. FindDoubts(found, question)];
+        return new(found, [.. skipped.Distinct().OrderBy(skip => skip.Name, StringComparer.Ordinal)], kernel)
+        {
+            Question = question,
+        };
+    }
+
+    // The bad versions that the update would install otherwise. The kernel has a line of its own.
+    private List<SkippedPackage> FindTakenBack(ResolveQuestion question)
+    {
+        var names = _bad.Versions.Select(bad => bad.Name).Where(name => name != InstalledPackage.Kernel).ToHashSet();
+        var own = names.Count == 0 ? [] : Rpm.ReadInstalled().Where(package => names.Contains(package.Name));
+        return
+        [
+            .. _dnf.FindUpgrades(question, [.. own]).Select(one => one.Id).Intersect(_bad.Versions)
+                .Select(bad => new SkippedPackage(bad.Name, bad.Version, BadChanges.TakenBack)),
+        ];
     }
 
     /// <summary>Exactly the versions of that file, also of what they need. Your exclusions hold.</summary>
     /// <exception cref="FormatException">One cannot be had, or needs a package that is not in the file.</exception>
-    public UpdatePreview Preview(string kernel, Approval approved)
+    private UpdatePreview Preview(string kernel, Approval approved)
     {
         if (kernel != _running && (kernel != approved.Kernel || KernelRelease.IsNewer(_running, than: kernel)))
             throw new FormatException($"this node runs {_running}, but another one is to run {kernel}");
         var installed = Rpm.ReadInstalled();
-        var (wanted, skipped) = ListAllowed(_dnf, approved.FindBehind(installed));
-        if (_kernels.Offers.Obstacles.GetValueOrDefault(kernel)?.Contains(DnfKernels.Held) == true)
+        var (wanted, skipped) = ListAllowed(_dnf, approved.FindBehind(installed), _bad);
+        if (_bad.HasKernel(kernel))
         {
-            var version = _kernels.FindVersion(kernel)!;
+            kernel = _running;
+        }
+        else if (_offers.Obstacles.GetValueOrDefault(kernel)?.Contains(DnfKernels.Held) == true)
+        {
+            var version = Kernels.FindVersion(kernel)!;
             skipped.AddRange(wanted.Where(part => part.Version == version)
                 .Select(part => new SkippedPackage(part.Name, version, $"{DnfKernels.Held} its kernel")));
             wanted.RemoveAll(part => part.Version == version);
@@ -116,10 +176,7 @@ internal sealed class DnfUpdate
         // Without anything else, the patch needs no update, and no reboot.
         if (wanted.Count == 0 && kernel == _running)
             return new(new DnfTransaction([], [], []), skipped, kernel);
-        var patch = approved.Patch?.Package is { } text ? PackageId.Parse(text).Package : null;
-        bool HasPatch(InstalledPackage own) =>
-            own.Name == patch.Name && RpmVersion.Order.Compare(own.Version, patch.Version) >= 0;
-        if (kernel == approved.Kernel && patch is not null && !installed.Any(HasPatch))
+        if (kernel == approved.Kernel && FindPatch(approved, installed) is { } patch)
             wanted.Add(patch);
         while (true)
         {
@@ -134,14 +191,17 @@ internal sealed class DnfUpdate
         }
     }
 
-    /// <summary>These packages, and apart from them those that an exclusion or a version lock hides.</summary>
+    /// <summary>These packages, and apart from them those that are bad, or that an exclusion or a lock hides.</summary>
     public static (List<InstalledPackage> Allowed, List<SkippedPackage> Skipped) ListAllowed(
-        DnfSession dnf, IReadOnlyList<InstalledPackage> packages)
+        DnfSession dnf, IReadOnlyList<InstalledPackage> packages, BadChanges bad)
     {
-        var hidden = dnf.LookUp(packages).Hidden;
+        var hidden = dnf.LookUp(packages).Hidden.ToHashSet();
+        string? FindWhyNot(InstalledPackage one) =>
+            hidden.Contains(one) ? $"{DnfKernels.Held} it" : bad.FindWhyNot(one);
+        var byAnswer = packages.ToLookup(one => FindWhyNot(one) is null);
         return (
-            [.. packages.Except(hidden)],
-            [.. hidden.Select(one => new SkippedPackage(one.Name, one.Version, $"{DnfKernels.Held} it"))]);
+            [.. byAnswer[true]],
+            [.. byAnswer[false].Select(one => new SkippedPackage(one.Name, one.Version, FindWhyNot(one)!))]);
     }
 
     /// <summary>Why this node must not change to that kernel with the patch of that update. Null if it may.</summary>
@@ -150,18 +210,26 @@ internal sealed class DnfUpdate
 
     // Null if the newest one is installed.
     private InstalledPackage? FindPatch(string kernel) => _withPatch
-        && _kernels.FindPatches(kernel).Where(one => one.IsAllowed || one.IsInstalled)
+        && Kernels.FindPatches(kernel)
+            .Where(one => one.IsInstalled || (one.IsAllowed && _bad.FindWhyNot(one.Id) is null))
             .OrderBy(one => one.Id.Version, RpmVersion.Order).ThenBy(one => one.IsInstalled).LastOrDefault()
             is { IsInstalled: false } newest ? newest.Id : null;
 
+    // Null if the file has none, if the node has it already, or if it is bad.
+    private InstalledPackage? FindPatch(Approval file, IReadOnlyList<InstalledPackage> installed) =>
+        file.Patch?.Package is { } text && PackageId.Parse(text).Package is var patch && _bad.FindWhyNot(patch) is null
+        && !installed.Any(own => own.Name == patch.Name && RpmVersion.Order.Compare(own.Version, patch.Version) >= 0)
+            ? patch
+            : null;
+
     private ResolveQuestion Pin(string kernel, InstalledPackage? patch)
     {
-        var obstacle = kernel != _running && _kernels.FindVersion(kernel) is null
+        var obstacle = kernel != _running && Kernels.FindVersion(kernel) is null
             ? "no repository has it"
-            : _kernels.Offers.Obstacles.GetValueOrDefault(kernel);
-        if (obstacle is not null)
+            : _offers.Obstacles.GetValueOrDefault(kernel);
+        if (obstacle is not null && kernel != _running)
             throw new UpdateRefusedException(Catalogue.UpdateKernel.With(_node, kernel, obstacle));
-        var question = _kernels.Pin(kernel);
+        var question = Kernels.Pin(kernel);
         return patch is null
             ? question
             : question with { Install = [.. question.Install, patch], Hide = [.. question.Hide.Except([patch])] };
@@ -186,8 +254,8 @@ internal sealed class DnfUpdate
     {
         var own = Choice.Choose(isSecurityOnly);
         var (newest, why) = own.LeftOut ?? (own.Release, $"all nodes are to run {kernel}");
-        if (KernelRelease.IsNewer(newest, than: kernel) && _kernels.FindVersion(newest) is { } version)
-            yield return new(_kernels.CoreName, version, why);
+        if (KernelRelease.IsNewer(newest, than: kernel) && Kernels.FindVersion(newest) is { } version)
+            yield return new(Kernels.CoreName, version, why);
     }
 
     // An empty answer only means something if the repositories could have given another one.
@@ -195,9 +263,9 @@ internal sealed class DnfUpdate
     {
         UpdateRefusedException Unknown(string why) => new(Catalogue.UpdateUnknown.With(_node, why));
         var (isEmpty, isSecurityOnly) = (found.Arriving.Count == 0, question.Upgrade == UpgradeScope.Security);
-        if (_kernels.Unavailable.Count > 0 && (isEmpty || _kernels.Offers.Kernels.Count == 0))
-            throw Unknown($"these repositories do not answer: {string.Join(", ", _kernels.Unavailable)}");
-        var silent = _kernels.Unavailable.Select(name => new SkippedPackage(
+        if (Kernels.Unavailable.Count > 0 && (isEmpty || Kernels.Offers.Kernels.Count == 0))
+            throw Unknown($"these repositories do not answer: {string.Join(", ", Kernels.Unavailable)}");
+        var silent = Kernels.Unavailable.Select(name => new SkippedPackage(
             "*", $"from {name}", "that repository does not answer, and skip_if_unavailable lets dnf go on"));
         if (!isEmpty && !isSecurityOnly)
             return silent;

@@ -2,11 +2,12 @@ namespace PcmkKpatch.Updates;
 
 /// <summary>Gets this node ready for a request: downloads its packages, and tests their transaction.</summary>
 /// <param name="node">This node, for messages.</param>
-/// <param name="approved">The file that the request names, if it names one and this node has it.</param>
+/// <param name="approved">The file that the request names, or the baseline of a catch-up, if this node has it.</param>
 /// <param name="past">The update that the request takes back, if it is an undo.</param>
 internal sealed class UpdateDownload(string node, Approval? approved = null, PastUpdate? past = null)
 {
-    private Approval Approved => approved ?? throw new FormatException("its approved file differs");
+    /// <summary>What the update skips.</summary>
+    public BadChanges Bad { get; init; } = BadChanges.None;
 
     /// <summary>Does not throw: what goes wrong is the problem of the result.</summary>
     /// <param name="request">The request.</param>
@@ -20,21 +21,26 @@ internal sealed class UpdateDownload(string node, Approval? approved = null, Pas
 
     private PreparedUpdate PrepareUpdate(UpdateRequest request, KernelView running, bool withPatch)
     {
+        if (approved is null && request.Digest.Length > 0)
+            throw new FormatException("its approved file differs");
+        if (approved is null && request.Kind == UpdateKind.CatchUp)
+            throw new FormatException("it does not know the versions of the last update");
+        // A node that is level need not even reach its repositories.
+        if (request.Kind == UpdateKind.CatchUp && !approved!.IsAhead(running.Release, Rpm.ReadInstalled))
+            return new(request.Id) { Running = running.Release, Kernel = running.Release, InForce = running.InForce };
         DnfUpdate? update = null;
+        IReadOnlyList<SecurityFix> fixes = [];
         var prepared = Download(request, running, dnf =>
         {
-            update = new DnfUpdate(dnf, node, running, withPatch);
-            return request switch
-            {
-                { Kind: UpdateKind.Approved } => update.Preview(request.Kernel, Approved),
-                { Digest.Length: > 0 } => update.PreviewUnlisted(Approved),
-                _ => update.Preview(request.Kernel, isSecurityOnly: request.Kind == UpdateKind.Security),
-            };
+            update = new DnfUpdate(dnf, node, running, withPatch, Bad);
+            var preview = update.Preview(request, approved);
+            fixes = update.Forecast.FindFixes(preview.Changes, running.Release, preview.Kernel);
+            return preview;
         });
         // Another node has chosen the kernel, and this one may have another kernel or live patch.
         return update!.FindWhyNot(prepared.Kernel, prepared) is { } why
             ? throw new UpdateRefusedException(Catalogue.UpdateKernel.With(node, prepared.Kernel, why))
-            : prepared;
+            : prepared with { Fixes = fixes };
     }
 
     private PreparedUpdate PrepareUndo(UpdateRequest request, KernelView running)

@@ -47,7 +47,7 @@ internal sealed class Updater : IUpdater
         Fact.Try(() =>
         {
             using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
-            return new DnfUpdate(dnf, node, running, withPatch: true).FindWhyNot(release, prepared);
+            return new DnfUpdate(dnf, node, running, withPatch: true, BadChanges.None).FindWhyNot(release, prepared);
         });
 
     public void StartTransaction(string attempt, PreparedUpdate prepared, bool isRepair)

@@ -50,10 +50,10 @@ public sealed record SecurityUpdates(int Critical, int Important, int Moderate, 
             : null;
     }
 
-    /// <summary>For each severity, the most that any of these nodes has. Null if one of them does not say.</summary>
+    /// <summary>For each severity, the most that any of these nodes has. Null if one in service does not say.</summary>
     public static SecurityUpdates? OfAll(IEnumerable<NodeView> nodes)
     {
-        var all = nodes.Where(node => node.IsMember).Select(Of).ToList();
+        var all = nodes.Where(node => node.IsInService || (node.IsMember && Of(node) is not null)).Select(Of).ToList();
         int Most(Func<SecurityUpdates, int> count) => all.Max(one => count(one!));
         return all.Count == 0 || all.Contains(null) ? null : new(
             Most(one => one.Critical), Most(one => one.Important), Most(one => one.Moderate), Most(one => one.Low),

@@ -37,6 +37,8 @@ public sealed class SecurityUpdatesTests
 
         Assert.That(all?.ToAttribute(), Is.EqualTo("critical=1 important=2 moderate=3 low=0 unrated=0 unlisted=samba"));
         Assert.That(SecurityUpdates.OfAll(two.Nodes), Is.Null);
+        var withStandby = two.With("c", node => node with { Standby = true });
+        Assert.That(SecurityUpdates.OfAll(withStandby.Nodes)?.Critical, Is.EqualTo(1));
     }
 
     private static PackageFix Fix(string name, string id, CveSeverity? severity, params string[] cves) =>

@@ -13,7 +13,7 @@ internal static class UpdateNode
 
     public static string[] New => [Rpms.Program("app", 2), Rpms.Program("lib", 2)];
 
-    private static UpdateRequest Request =>
+    public static UpdateRequest Request =>
         new() { Id = "id", Kernel = "", Nodes = ["n1"], By = "root", Since = default };
 
     public static string ReleaseOf(string build) => $"5.14.0-{build}.x86_64";
@@ -36,10 +36,14 @@ internal static class UpdateNode
     public static (UpdateKernel Kernel, UpdatePreview Preview) Offer(bool isSecurityOnly = false, string? patch = null)
     {
         using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
-        var update = new DnfUpdate(dnf, "n1", Kernel(patch), withPatch: true);
+        var update = Plan(dnf, BadChanges.None, patch);
         var kernel = update.Choice.Choose(isSecurityOnly);
-        return (kernel, update.Preview(kernel.Release, isSecurityOnly));
+        var kind = isSecurityOnly ? UpdateKind.Security : UpdateKind.All;
+        return (kernel, update.Preview(Request with { Kind = kind, Kernel = kernel.Release }, file: null));
     }
+
+    public static DnfUpdate Plan(DnfSession dnf, BadChanges bad, string? patch = null) =>
+        new(dnf, "n1", Kernel(patch), withPatch: true, bad);
 
     public static string FindRefusal(bool isSecurityOnly = false) =>
         Assert.Throws<UpdateRefusedException>(() => Offer(isSecurityOnly))!.Message.Shown!;
