@@ -194,11 +194,11 @@ internal sealed class Agent(ILogger log)
         if (Attempt.Run(SummaryFolder.CopyNews) is { } failure)
             log.Warn($"the runs that the nodes have published were not copied: {failure}");
         var host = new ThisHost(CrmNode.LocalName);
+        var node = new AgentNode(host, _kernel, log);
+        if (Attempt.Run(() => WakeUp.StartSelfCheckIfNeeded(node, SystemdUnits.MayClusterRun)) is { } notChecked)
+            log.Warn($"this node could not check itself: {notChecked}");
         if (!IsByHand(ReadParameters()) && host.ReadPolicy() is { } policy)
-        {
-            WakeUp.StartWorkerIfNeeded(
-                new AgentNode(host, _kernel, log), policy, () => AgentHistory.IsMonitored(host.Node));
-        }
+            WakeUp.StartWorkerIfNeeded(node, policy, () => AgentHistory.IsMonitored(host.Node));
     }
 
     private ExitCode Stop()

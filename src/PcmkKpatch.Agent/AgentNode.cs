@@ -26,6 +26,9 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
 
     public TimeSpan TimeSinceSelfCheck => AgeOf(Paths.SelfChecked);
 
+    public bool HasNewsForSelfCheck =>
+        Files.ReadIfThere(Paths.SelfChecked, Files.ReadSmall) is { } seen && seen != ReadWhatToCheck();
+
     public bool WasDegraded => FailedAction.Exists;
 
     public BanNote? BanNote { get => BanNoteFile.Read(); set => BanNoteFile.Write(value); }
@@ -92,8 +95,10 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
 
     public void StartSelfCheck()
     {
-        Files.Write(Paths.SelfChecked, "");
-        SystemdRun.StartSelfCheck();
+        Files.Write(Paths.SelfChecked, ReadWhatToCheck());
+        // The one that is running may have missed it.
+        if (!SystemdRun.StartSelfCheck())
+            Files.Write(Paths.SelfChecked, "");
     }
 
     public void StartCleanup()
@@ -109,6 +114,8 @@ internal sealed class AgentNode(IHost host, SysKernel sys, ILogger log) : IAgent
     }
 
     public void Warn(string warning) => log.Warn(warning);
+
+    private static string ReadWhatToCheck() => $"{Rpm.ReadLastChange()?.Ticks} {CibOnDisk.ReadMemoryDigest()}";
 
     // The clock may have been set back.
     private static TimeSpan AgeOf(string file) => (DateTime.UtcNow - File.GetLastWriteTimeUtc(file)).Duration();

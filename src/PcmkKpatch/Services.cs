@@ -76,7 +76,8 @@ internal sealed class Services
         Halts: new CibHalts(),
         Setup: new NodeSetup(),
         Candidates: new Candidates(),
-        Reports: new ReportExchange());
+        Reports: new ReportExchange(),
+        Memory: new StoredMemory(Host));
 
     private static TimeSpan Uptime() => ThisHost.Now().Uptime;
 }

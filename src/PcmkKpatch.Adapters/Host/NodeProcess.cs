@@ -121,3 +121,11 @@ internal sealed class ClusterProcesses(IReadOnlyList<ManagedItem> items)
             && (words.Contains(item.Name) || clone == $"{item.Name}-"));
     }
 }
+
+/// <summary>The process that runs this code.</summary>
+internal static class ThisProcess
+{
+    /// <summary>The package was upgraded or removed since it started.</summary>
+    public static bool IsReplaced =>
+        new FileInfo("/proc/self/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
+}

@@ -176,6 +176,18 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event UpdateWithdrawn = new(
         "e8a15d4c70b3492f86d9c3b21f07a5e4", "update-withdrawn", NoticeLevel.Notice);
 
+    /// <summary>An update or an undo has ended, and no node is behind.</summary>
+    public static readonly Event UpdateFinished = new(
+        "7d41b9e2c05a4f36a8e3d1c7b96f2a08", "update-finished", NoticeLevel.Notice);
+
+    /// <summary>An update has ended, but a node was left out, and lacks its versions.</summary>
+    public static readonly Event NodesBehind = new(
+        "92c6e0a47b1d4e85bf30a5d8c41e7f69", "nodes-behind", NoticeLevel.Warning);
+
+    /// <summary>After its last run, a change makes a service keep failing, or a node keep crashing.</summary>
+    public static readonly Event ChangeFailing = new(
+        "1e8f5c3ab7d04926915c6b0e2fa4d7c3", "change-failing", NoticeLevel.Error, Lasts: true);
+
     /// <summary>An administrator resumed the rollout.</summary>
     public static readonly Event RolloutResumed = new(
         "9cf5704a82764d4991abb9b2b37c58b0", "rollout-resumed", NoticeLevel.Notice);
@@ -188,7 +200,7 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event TokenReleased = new(
         "bcd35eb331fc41bdbeb42481555644b8", "token-released", NoticeLevel.Notice);
 
-    /// <summary>An administrator allowed a quarantined patch again.</summary>
+    /// <summary>An administrator allowed a quarantined patch, or a version that was taken back, again.</summary>
     public static readonly Event QuarantineCleared = new(
         "ef330d0f5b064cd3885d64fec5d094f6", "quarantine-cleared", NoticeLevel.Notice);
 }

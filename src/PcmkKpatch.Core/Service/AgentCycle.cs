@@ -183,7 +183,7 @@ public sealed class AgentCycle(IAgentNode node, IPublisher publisher, IQuarantin
     private void StartSelfCheckIfDue(Token? token)
     {
         var isReturning = token is { State: TokenState.Held } && node.TimeSinceStart < times.TimeToReturn;
-        if (isReturning || node.TimeSinceSelfCheck < times.SelfCheckInterval)
+        if (isReturning || (node.TimeSinceSelfCheck < times.SelfCheckInterval && !node.HasNewsForSelfCheck))
             return;
         try
         {

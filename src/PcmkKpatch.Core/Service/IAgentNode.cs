@@ -30,6 +30,9 @@ public interface IAgentNode
     /// <summary>Very long if a self-check was asked for since.</summary>
     TimeSpan TimeSinceSelfCheck { get; }
 
+    /// <summary>Since then, the packages of this node have changed, or the updates or quarantines in the CIB.</summary>
+    bool HasNewsForSelfCheck { get; }
+
     /// <summary>The agent has answered "degraded", and that was not cleaned up yet.</summary>
     bool WasDegraded { get; }
 

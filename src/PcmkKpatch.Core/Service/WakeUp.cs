@@ -7,6 +7,20 @@ namespace PcmkKpatch.Core.Service;
 /// </summary>
 public static class WakeUp
 {
+    /// <summary>
+    /// A quarantine must take effect before the next boot, and the others must know what this node has. That also holds
+    /// in standby, where no monitor runs. Only a run of this node comes first.
+    /// </summary>
+    /// <param name="node">This node.</param>
+    /// <param name="mayClusterRun">Asks whether the cluster runs here.</param>
+    public static void StartSelfCheckIfNeeded(IAgentNode node, Func<bool> mayClusterRun)
+    {
+        var token = node.ReadCib().Token;
+        if (node.HasNewsForSelfCheck && mayClusterRun()
+            && !(token is { State: TokenState.Held } && token.Node == node.Host.Node))
+            node.StartSelfCheck();
+    }
+
     /// <param name="node">This node.</param>
     /// <param name="policy">The parameters with which the agent is started.</param>
     /// <param name="isMonitored">

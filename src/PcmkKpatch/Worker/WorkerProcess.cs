@@ -8,8 +8,7 @@ internal sealed class WorkerProcess(NodePorts ports, Func<PacemakerForecast> beg
 
     public string NameOfNode => ports.Host.NameOfNode();
 
-    public bool IsReplaced =>
-        new FileInfo("/proc/self/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
+    public bool IsReplaced => ThisProcess.IsReplaced;
 
     public long LastStart => File.GetLastWriteTimeUtc(Paths.StartedBy).Ticks;
 
