@@ -35,6 +35,32 @@ public static class StatusNotes
         };
     }
 
+    /// <summary>Null if no node lacks a critical update.</summary>
+    public static string? DescribeCritical(ClusterView view, IReadOnlyList<LiveNode> rows)
+    {
+        var counts = view.Nodes.Select(node => (node.Name, Count: SecurityUpdates.Of(node)?.Critical ?? 0))
+            .Where(node => node.Count > 0).ToList();
+        if (counts.Count == 0)
+            return null;
+        var most = counts.Max(node => node.Count);
+        return $"{(most == 1 ? "a critical update is" : $"{most} critical updates are")} pending on "
+            + $"{LiveNode.Join(counts.ConvertAll(node => node.Name), rows)}. To see it: pcmk-kpatch update --security";
+    }
+
+    /// <summary>The important CVEs that stay open because of an undo. Null if there are none.</summary>
+    public static string? DescribeLeftOpen(Situation seen)
+    {
+        var bad = seen.Log.TakenBack.Select(package => package.Name).ToHashSet();
+        var open = seen.Standings.Values.SelectMany(standing => standing.LeftOpen)
+            .Where(one => bad.Contains(one.Package) && InstalledPackage.IsName(one.Package)).ToList();
+        if (open.Count == 0)
+            return null;
+        var cves = open.Select(one => one.Cve).Distinct().Order(StringComparer.Ordinal);
+        var packages = open.Select(one => one.Package).Distinct().Order(StringComparer.Ordinal);
+        return $"{string.Join(", ", cves)}, because you have taken the fix back. To let the next update install it: "
+            + $"pcmk-kpatch quarantine --clear {packages.AsWords()}";
+    }
+
     /// <summary>The last rollout has left all services on one node. Null if it has not.</summary>
     public static string? DescribeImbalance(Situation seen)
     {

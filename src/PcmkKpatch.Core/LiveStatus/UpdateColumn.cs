@@ -12,6 +12,9 @@ public sealed class UpdateColumn(Situation seen)
     public string Describe(NodeView node)
     {
         var request = seen.Update is { IsUnreadable: false, IsRefused: false, IsAgreed: true } one ? one : null;
+        // Most nodes have had its versions before.
+        if (request is { Kind: UpdateKind.CatchUp })
+            return seen.Behind.Except(request.Done).Contains(node.Name) ? "behind" : "";
         if (!node.IsMember || (request?.Id ?? FindFailed()?.Update) is not { } id)
             return "";
         var report = _reports.Of(node.Name);

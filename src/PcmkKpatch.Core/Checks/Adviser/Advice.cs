@@ -12,6 +12,9 @@ public sealed record Advice(string Summary, params IReadOnlyList<Step> Steps)
     /// <summary>A service is down, but the rollout itself does not need you.</summary>
     public bool IsOnlyOfServices { get; init; }
 
+    /// <summary>Its steps are the answer to a service that is down, so no others come before them.</summary>
+    public bool ExplainsOutage { get; init; }
+
     /// <summary>The node of which the summary says what it waits for, or null.</summary>
     public string? Quoted { get; init; }
 
@@ -46,10 +49,10 @@ public closed record Step(string Words)
         Abort => "pcmk-kpatch abort",
         Release { Confirmed: { } node } => $"pcmk-kpatch release --confirm {node.AsWord()}",
         Release => "pcmk-kpatch release",
-        Update update => "pcmk-kpatch update" + OptionsOf(update.Kind),
+        Update update => $"pcmk-kpatch update {OptionsOf(update.Kind).Concat(update.Choice).AsWords()}".TrimEnd(),
         Cancel => "pcmk-kpatch update --cancel",
         Repair => "pcmk-kpatch update --repair",
-        ClearQuarantine => "pcmk-kpatch quarantine --clear",
+        ClearQuarantine clear => $"pcmk-kpatch quarantine --clear {clear.Patches.AsWords()}".TrimEnd(),
         ClearHold hold => Hold.HowToClear(hold.Node),
         StartWorker => "systemctl start pcmk-kpatch-run",
         // On another node, the plain command would reboot the one that has the services.
@@ -73,13 +76,14 @@ public closed record Step(string Words)
     public sealed override string ToString() => Words + (Command is null ? "" : $": {Command}")
         + (Instead?.ToString() is [var first, .. var rest] ? $". {char.ToUpperInvariant(first)}{rest}" : "");
 
-    private static string OptionsOf(UpdateKind kind) => kind switch
+    private static string[] OptionsOf(UpdateKind kind) => kind switch
     {
-        UpdateKind.Security => " --security",
-        UpdateKind.Hook => " --hook",
-        UpdateKind.HookAndReboot => " --hook --reboot",
-        UpdateKind.Undo => " --undo",
-        _ => "",
+        UpdateKind.Security => ["--security"],
+        UpdateKind.Hook => ["--hook"],
+        UpdateKind.HookAndReboot => ["--hook", "--reboot"],
+        UpdateKind.Undo => ["--undo"],
+        UpdateKind.CatchUp => ["--catch-up"],
+        _ => [],
     };
 
     /// <summary>Find a cause and fix it, or wait. Only you know how.</summary>
@@ -102,13 +106,21 @@ public closed record Step(string Words)
     public sealed record Release(string Words, string? Confirmed = null) : Step(Words);
 
     /// <summary>Request an update, or an undo.</summary>
-    public sealed record Update(string Words, UpdateKind Kind) : Step(Words);
+    public sealed record Update(string Words, UpdateKind Kind) : Step(Words)
+    {
+        /// <inheritdoc cref="UpdateRequest.Choice"/>
+        public IReadOnlyList<string> Choice { get; init; } = [];
+    }
 
     public sealed record Cancel(string Words) : Step(Words);
 
     public sealed record Repair(string Node) : Step($"fix that cause, and repeat the update. On {Node}");
 
-    public sealed record ClearQuarantine() : Step("all nodes have a newer patch, so end the quarantine");
+    public sealed record ClearQuarantine() : Step("all nodes have a newer patch, so end the quarantine")
+    {
+        /// <summary>Empty if nothing else would be allowed with them.</summary>
+        public IReadOnlyList<string> Patches { get; init; } = [];
+    }
 
     public sealed record ClearHold(string? Node) : Step("remove the hold");
 

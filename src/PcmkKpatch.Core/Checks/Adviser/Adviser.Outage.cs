@@ -58,7 +58,9 @@ public sealed partial class Adviser
                 : advice with { IsUnknown = true, Steps = [unknown] };
         }
 
-        return outages.ToIssue() is { } issue ? PutFirst(issue.Why, outages.ListSteps(), advice) : advice;
+        return outages.ToIssue() is { } issue
+            ? PutFirst(issue.Why, advice.ExplainsOutage ? [] : outages.ListSteps(), advice)
+            : advice;
     }
 
     // A change may kill a service long after its trial. While the cluster recovers it, it counts as moving.

@@ -62,8 +62,9 @@ public sealed partial class Adviser
     private Advice AboutRollout() =>
         AboutWorker() ?? AboutIsolation() ?? AboutForgottenStandby() ?? AboutToken() ?? AboutAgent()
             ?? FindStoredProblems(_seen).FirstOrDefault() ?? AboutRefusedUpdate() ?? AboutThisNode()
-            ?? AboutOtherNodes() ?? AboutNewQuarantine() ?? AboutFailedService() ?? AboutBlockedNode()
-            ?? AboutLackingPatch() ?? AboutUnlistedPackages() ?? AboutQuarantine() ?? AboutPostponedRun() ?? Idle();
+            ?? AboutOtherNodes() ?? AboutNewQuarantine() ?? AboutLateFailure() ?? AboutFailedService()
+            ?? AboutBlockedNode() ?? AboutNodeThatDiffers() ?? AboutLackingPatch() ?? AboutUnlistedPackages()
+            ?? AboutQuarantine() ?? AboutPostponedRun() ?? Idle();
 
     private Advice AboutStoppedCluster()
     {
@@ -83,6 +84,7 @@ public sealed partial class Adviser
             ? new Step.Cancel("fix that, and withdraw it. The nodes then request it again")
             : new Step.Update("fix that, and request it again", update.Kind)
             {
+                Choice = update.Choice,
                 Instead = new Step.Cancel("or withdraw it"),
             };
         return new(Catalogue.UpdateRefused.With(update.RefusedBy, update.Reason).Why, step);

@@ -23,8 +23,14 @@ public sealed class OutageQuery(IImpactForecast forecast, Func<ClusterView> read
         };
         // If the services come up anyway, no node is needed.
         var outage = seen.Down.OrNull() is { Stuck.Count: 0 } ? seen.Outage : Fact.Try(() => ReadNeeded(seen));
-        return seen with { Outage = outage, StaleCopy = FindStale(seen) };
+        return seen with { Outage = outage, StaleCopy = FindStale(seen), FailingService = FindFailing(seen) };
     }
+
+    private Issue? FindFailing(Situation seen) => seen.View.Failures.Count == 0 ? null : Fact.Try(() =>
+    {
+        List<string> down = [.. seen.Down?.OrNull()?.Stuck.Select(outage => outage.Service) ?? []];
+        return seen.Watch?.CheckServices(new ServiceFailures(seen.View, forecast), down);
+    }).OrNull();
 
     // Law 10, as the run itself asks it. While the cluster moves services, they are always down for a moment.
     private RunOutage? ReadNeeded(Situation seen)

@@ -27,6 +27,15 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
     /// <summary>The requested update, or null.</summary>
     public UpdateRequest? Update { get; init; }
 
+    /// <summary>How the last requests have ended.</summary>
+    public UpdateLog Log { get; init; } = UpdateLog.Empty;
+
+    /// <summary>What the nodes have published about the baseline and their crashes.</summary>
+    public IReadOnlyDictionary<string, NodeStanding> Standings { get; init; } = new Dictionary<string, NodeStanding>();
+
+    /// <summary>A service keeps failing since the last change. Null if none does.</summary>
+    public Issue? FailingService { get; init; }
+
     /// <summary>The holds in force.</summary>
     public IReadOnlyList<StoredHold> Holds { get; init; } = [];
 
@@ -96,6 +105,12 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
     /// <summary>When a node was last updated. Null if none is known.</summary>
     public DateTimeOffset? LastUpdate => Histories.Max(history => history.LastUpdate);
 
+    /// <summary>The change of the last day, or null.</summary>
+    public ChangeWatch? Watch => ChangeWatch.Of(Histories, Now);
+
+    /// <summary>The members that lack versions of the baseline. If one does not say, the log tells.</summary>
+    public IReadOnlyList<string> Behind => [.. View.Nodes.Where(IsBehind).Select(node => node.Name)];
+
     /// <summary>The nodes in our standby that have no run: the token does not name them.</summary>
     public IReadOnlyList<string> LeftInStandby => [.. InOurStandby.Where(node => Token?.HasRunOn(node) != true)];
 
@@ -142,6 +157,14 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
         return new(view, token, now) { IsOutside = true };
     }
 
+    /// <summary>The nodes that have crashed twice, and the last time within a day.</summary>
+    public IEnumerable<(string Node, RepeatedCrash Crashes)> FindCrashes() =>
+        from standing in Standings
+        let crashes = standing.Value.Crashes
+        where crashes is not null && (Now - crashes.Second).Duration() < ChangeWatch.Lasts
+        orderby standing.Key
+        select (standing.Key, crashes);
+
     /// <summary>Null if its node has not published it, and is not this one.</summary>
     internal RunSummary? FindRun(string node, string id) =>
         Histories.Where(history => history.Node == node).SelectMany(history => history.Runs)
@@ -162,6 +185,11 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
             Failure = own is null ? new(Verdict.Undecided, lost.Node, Suspect.None) : own.FirstFailure(),
         };
     }
+
+    private bool IsBehind(NodeView node) => node.IsMember && Log.Last is { Baseline: not null } last
+        && (node.Online && Standings.GetValueOrDefault(node.Name) is { } standing && standing.Baseline == last.Baseline
+            ? standing.Behind > 0
+            : last.Behind.Contains(node.Name));
 }
 
 /// <summary>What this node's own files say. They can be read if the cluster is down, too.</summary>

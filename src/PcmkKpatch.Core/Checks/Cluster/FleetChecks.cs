@@ -51,11 +51,6 @@ public static class FleetChecks
             yield return Catalogue.FleetRefuge.With(view.LocalNode, busy);
     }
 
-    /// <summary>A patch that crashed one node is not loaded on any other (law 7).</summary>
-    public static IEnumerable<Issue> CheckQuarantine(PatchModule module, IEnumerable<Quarantine> quarantines) =>
-        quarantines.Where(one => module.IsBuild(one.Build))
-            .Select(one => one.ToIssue(module.Name));
-
     /// <summary>
     /// While a rehearsal is in progress, no patch is loaded anywhere: it would happen under the name of a rehearsal. A
     /// node in standby is not waited for: its agent is stopped, so it neither takes part nor says that it has.

@@ -30,6 +30,14 @@ public sealed class ServiceFailures(ClusterView view, IImpactForecast forecast)
         return new ServiceLoad(view, nodes).FindFailure([.. before, .. excused]);
     }
 
+    /// <summary>How often each service has failed on those nodes on which it last did so after that time.</summary>
+    public IEnumerable<(string Service, long Count)> CountSince(IReadOnlyDictionary<string, DateTimeOffset> nodes) =>
+        from count in view.Failures
+        where NameOf(count.Resource) is not null && nodes.ContainsKey(count.Node)
+            && FindLast(count).Any(failure => failure.At >= nodes[count.Node] && !IsCausedByMove(failure))
+        group (long)count.Count by NameOf(count.Resource)! into counts
+        select (counts.Key, counts.Sum());
+
     private static TimeSpan HealthyFor(Policy policy) =>
         Enumerable.Max([s_shortestHealth, policy.Soak, policy.Probation]);
 

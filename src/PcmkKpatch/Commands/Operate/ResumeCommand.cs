@@ -20,7 +20,8 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
         var plan = OperatorRules.Resume(token, LacksAgent, CibRehearsals.ReadRequest);
         if (plan.Refusal is { } refusal)
             return Terminal.Refuse(refusal);
-        new Halts(new CibHalts()).Resume(token, CibAdmin.QueryOurs().Quarantines);
+        var crashes = ClusterQuery.ReadStandings().Values.Select(standing => standing.Crashes?.Id).OfType<string>();
+        new Halts(new CibHalts()).Resume(token, CibAdmin.QueryOurs().Quarantines.Select(one => one.Id).Concat(crashes));
         if (plan.Next is null)
             return Report("The rollout is not halted", isHalted: false);
         if (plan.Cancels is { } request)

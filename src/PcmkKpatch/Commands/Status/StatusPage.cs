@@ -37,7 +37,11 @@ internal sealed class StatusPage(Situation query, StatusReport report)
         var services = report.Services;
         yield return new("Services", services.Summary, services.AllRun == false ? Tone.Bad : Tone.Plain);
         yield return new("Rollout", report.Summary, ToneOfVerdict());
-        var otherwise = Reboot is { IsAdvice: true } ? "nothing urgent, but see Reboot below" : "nothing";
+        var otherwise = Lacks().Select(line => line.Word).FirstOrDefault() switch
+        {
+            { } head => $"see {head} below",
+            _ => Reboot is { IsAdvice: true } ? "nothing urgent, but see Reboot below" : "nothing",
+        };
         yield return new("To do", report.WhatToDo ?? report.Hint ?? otherwise) { HasCommands = true };
         // If you must act, nobody knows when it ends.
         if (report.WhatToDo is not null || report.IsUnknown)
@@ -87,6 +91,20 @@ internal sealed class StatusPage(Situation query, StatusReport report)
             .Select(line => new LiveLine("Output", $"{report.LocalNode}: {line}"));
     }
 
+    // What the nodes lack. While an update is requested, its own lines say more.
+    private IEnumerable<LiveLine> Lacks()
+    {
+        if (query.Update is { IsRefused: false } || IsRunning)
+            yield break;
+        var isAdvised = _advice.Steps.Any(step => step is Step.Update { Kind: UpdateKind.CatchUp });
+        if (report.Behind.Count > 0 && !isAdvised && Catalogue.FleetBehind.With(report.Behind) is var behind)
+            yield return new("Behind", $"{behind.Why}; {Step.Of(behind)}") { HasCommands = true };
+        if (report.LeftOpen is { } open)
+            yield return new("Open", open) { HasCommands = true };
+        if (StatusNotes.DescribeCritical(query.View, _nodes) is { } critical)
+            yield return new("Security", critical) { HasCommands = true };
+    }
+
     private IEnumerable<LiveLine> Notes()
     {
         if (!query.IsOutside && (report.Dc is null || !report.Quorum))
@@ -105,6 +123,8 @@ internal sealed class StatusPage(Situation query, StatusReport report)
             yield return new("Approved", approved) { HasCommands = true };
         if (report.Rehearsal is { } rehearsal)
             yield return new("Rehearse", rehearsal.ToString()) { HasCommands = true };
+        foreach (var line in Lacks())
+            yield return line;
         if (Reboot is var (reboot, _))
             yield return new("Reboot", reboot) { HasCommands = true };
         if (IsCalm && StatusNotes.DescribeImbalance(query) is { } imbalance)

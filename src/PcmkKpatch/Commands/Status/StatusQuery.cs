@@ -88,6 +88,7 @@ internal static class ClusterQuery
         var progress = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Progress));
         var reports = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Report));
         var lacks = BackgroundQuery.Start(() => NodeAttributes.ReadPrivate(AttributeNames.Lacks));
+        var standings = BackgroundQuery.Start(ReadStandings);
         var bans = BackgroundQuery.Start(Bans.Read);
         var halts = BackgroundQuery.Start(ReadHalts);
         return () =>
@@ -110,6 +111,8 @@ internal static class ClusterQuery
                 Resumed = FindResumed(configured),
                 StoredIssues = [.. FindStoredIssues(records, view)],
                 Update = records.Update,
+                Log = records.Log,
+                Standings = standings.Await(),
                 Name = configured.OrNull()?.Properties.GetValueOrDefault("cluster-name"),
                 Configured = configured.OrNull()?.Policy.OrNull(),
                 AgentIssue = FindAgentIssue(configured, view),
@@ -134,6 +137,10 @@ internal static class ClusterQuery
 
     /// <summary>The name of the cluster, while that does not answer. Pacemaker copies it there from corosync.</summary>
     public static string? ReadStoredName() => CibOnDisk.ReadValue("cib-bootstrap-options-cluster-name");
+
+    public static IReadOnlyDictionary<string, NodeStanding> ReadStandings() =>
+        NodeAttributes.ReadPrivate(AttributeNames.Standing)
+            .ToDictionary(one => one.Key, one => NodeStanding.Parse(one.Value));
 
     /// <summary>Empty if attrd does not answer.</summary>
     public static IReadOnlyList<Halt> ReadHalts() =>

@@ -65,6 +65,15 @@ internal sealed record StatusReport
     /// <inheritdoc cref="ClusterMetricsView.LastUpdate"/>
     public DateTime? LastUpdate { get; init; }
 
+    /// <inheritdoc cref="Situation.Behind"/>
+    public IReadOnlyList<string> Behind { get; init; } = [];
+
+    /// <inheritdoc cref="UpdateLog.TakenBack"/>
+    public IReadOnlyList<InstalledPackage> TakenBack { get; init; } = [];
+
+    /// <inheritdoc cref="StatusNotes.DescribeLeftOpen"/>
+    public string? LeftOpen { get; init; }
+
     /// <inheritdoc cref="Core.Kernel.SecurityUpdates.OfAll"/>
     public SecurityUpdates? SecurityUpdates { get; init; }
 

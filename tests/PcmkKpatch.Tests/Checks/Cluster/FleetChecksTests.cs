@@ -8,8 +8,9 @@ public sealed class FleetChecksTests
     [TestCase("abcde", null)]
     [TestCase("abcd", "patch.quarantined-elsewhere")]
     [TestCase("ABCD", "patch.quarantined-elsewhere")]
-    public void only_the_patch_that_crashed_another_node_is_refused(string build, string? refusal) => FleetChecks
-        .CheckQuarantine(Views.Module, [new Quarantine("b", "boot", "kpatch_1_1", build, default)]).Expect(refusal);
+    public void only_the_patch_that_crashed_another_node_is_refused(string build, string? refusal) => Assert.That(
+        new BadChanges([new Quarantine("b", "boot", "kpatch_1_1", build, default)], []).Check(Views.Module)?.Id,
+        Is.EqualTo(refusal));
 
     [TestCase("gate")]
     [TestCase("drain")]
