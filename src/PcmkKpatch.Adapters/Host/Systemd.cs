@@ -153,10 +153,25 @@ internal static class SystemdRun
     }
 
     /// <summary>Starts a check of this node in the background. It publishes what it finds.</summary>
-    public static void StartSelfCheck() => Start(
+    /// <returns>False if one is running already.</returns>
+    public static bool StartSelfCheck() => Start(
     [
         $"--unit={SelfCheckUnit}", "--description=Checks of this node for pcmk-kpatch check",
         "--property=RuntimeMaxSec=300", Path.Combine(AppContext.BaseDirectory, "pcmk-kpatch"), "self-check",
+    ]);
+
+    /// <summary>Starts the watch over the last change, unless it is running.</summary>
+    public static void StartWatch() => Start(
+    [
+        "--unit=pcmk-kpatch-watch.service", "--description=Watch over the services after a change",
+        Path.Combine(AppContext.BaseDirectory, "pcmk-kpatch"), "self-check", "--watch",
+    ]);
+
+    /// <summary>Has an orderly shutdown delete that file. A node that crashes keeps it.</summary>
+    public static void DeleteAtShutdown(string path) => Start(
+    [
+        "--unit=pcmk-kpatch-boot.service", "--description=Note of this boot for pcmk-kpatch",
+        "--property=RemainAfterExit=yes", $"--property=ExecStop={Tool.Find("rm")} -f {path}", "true",
     ]);
 
     /// <summary>
@@ -177,13 +192,14 @@ internal static class SystemdRun
         Path.Combine(AppContext.BaseDirectory, "pcmk-kpatch"), "prepare-update",
     ], s_deadline);
 
-    private static void Start(IReadOnlyList<string> unit, TimeSpan? deadline = null)
+    private static bool Start(IReadOnlyList<string> unit, TimeSpan? deadline = null)
     {
         string[] arguments = ["--quiet", "--no-block", "--collect", .. unit];
         var answer = Tool.TryRun("systemd-run", arguments, deadline ?? s_deadline);
         // "Unit … was already loaded or has a fragment file": another start was faster.
         if (answer.ExitCode != 0 && !answer.Errors.Contains("already"))
             throw Tool.Failed("systemd-run", arguments, answer);
+        return answer.ExitCode == 0;
     }
 }
 

@@ -161,7 +161,7 @@ internal sealed class FirstReleaseNodeTests : IDisposable
         Assert.That(File.Exists(_box.Runtime("../known")), Is.True);
     }
 
-    [TestCase("kpatch.service.d/pcmk-kpatch.conf", "=!")]
+    [TestCase("kpatch.service.d/pcmk-kpatch.conf.in", "=!")]
     [TestCase("pcmk-kpatch-run.service.in", "=|")]
     public void the_units_know_the_old_probation(string unit, string condition) => Assert.That(
         File.ReadAllLines(Sources.Path("rpm/dist/usr/lib/systemd/system", unit)),

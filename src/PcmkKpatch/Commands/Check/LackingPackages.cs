@@ -13,6 +13,9 @@ internal sealed class LackingPackages(Policy? policy, string running)
     /// <inheritdoc cref="NodeFacts.Approved"/>
     public string? Approved { get; private set; }
 
+    /// <summary>What is wrong with the approved file.</summary>
+    public IReadOnlyList<Issue> Issues { get; private set; } = [];
+
     /// <summary>What the last self-check has found about the approved file. Null if this node has all of it.</summary>
     public static string? DescribeApproved(Policy policy) =>
         policy.Approved is not null && NodeFacts.Read()?.Approved?.Split(' ', 2) is [var digest, var text]
@@ -23,6 +26,9 @@ internal sealed class LackingPackages(Policy? policy, string running)
     {
         var installed = Rpm.ReadInstalled();
         _fixes = dnf.ListFixes(Approval.FindTested(installed, running));
+        // A typing error would look like a file that asks for nothing.
+        if (_file is not null && _file.Kernel != running && dnf.ListKernels(running).FindVersion(_file.Kernel) is null)
+            Issues = [Catalogue.ApprovedKernelUnknown.With(policy!.Approved!, _file.Kernel)];
         if (_file is not null && Describe(dnf, _file, installed) is { Length: > 0 } text)
             Approved = $"{_file.Digest} {text}";
     });
@@ -36,7 +42,7 @@ internal sealed class LackingPackages(Policy? policy, string running)
 
     private string Describe(DnfSession dnf, Approval file, IReadOnlyList<InstalledPackage> installed)
     {
-        var (allowed, skipped) = DnfUpdate.ListAllowed(dnf, file.FindBehind(installed));
+        var (allowed, skipped) = DnfUpdate.ListAllowed(dnf, file.FindBehind(installed), BadChanges.None);
         var isKernelHeld = skipped.Exists(one => file.Kernel.StartsWith($"{one.Version}.", StringComparison.Ordinal));
         var coming = allowed.ConvertAll(package => $"{package.Name} {package.Version}");
         if (file.ChooseKernel(running) != running && !isKernelHeld)
@@ -44,6 +50,7 @@ internal sealed class LackingPackages(Policy? policy, string running)
         var held = skipped.ConvertAll(package => $"{package.Name} {package.Version}");
         string?[] parts =
         [
+            .. Issues.Select(issue => issue.Why),
             held.Count == 0 ? null : $"{DnfKernels.Held} {Name(held)}",
             coming.Count == 0 ? null : $"this node lacks {Name(coming)}. To see the update: pcmk-kpatch update",
         ];

@@ -28,7 +28,8 @@ internal static class SelfCheck
     public static RebootView ReadRebootView(NodePorts ports, Policy policy, KernelView running)
     {
         var isPatchDue = PatchStates.Check(ports.ChoosePatch(policy, running.Release), running) == PatchState.Due;
-        var offers = Fact.Try(() => RequireMetadata(running.Release)?.Offers);
+        var offers = Fact.Try(() =>
+            RequireMetadata(running.Release)?.Offers is { } all ? StoredMemory.ReadBadChanges().Restrict(all) : null);
         return s_view ??= RebootReader.Read(running, offers, isPatchDue) with
         {
             InstallsPatches = PrepareUpdateCommand.WantsPatch(policy),

@@ -7,22 +7,54 @@ namespace PcmkKpatch.Commands;
 /// </summary>
 internal static class SelfCheckCommand
 {
-    public static Subcommand Define(Services services) => new(
-        CommandGroup.Internal, "self-check", "publish what this node finds in itself", [],
-        _ => services.Preview((ports, _) => Execute(ports)))
+    public static Subcommand Define(Services services)
     {
-        Description = "Checks this node and publishes the result for pcmk-kpatch check. The agent runs it every hour.",
-        Example = "pcmk-kpatch self-check",
-    };
+        var boot = Subcommand.Flag("--boot", "Only set the patches aside that this boot must not load");
+        var watch = Subcommand.Flag("--watch", "Only watch the services, until a day after the last change");
+        return new(
+            CommandGroup.Internal, "self-check", "publish what this node finds in itself", [boot, watch],
+            parsed => parsed.GetValue(watch)
+                ? LateFailures.Watch(services)
+                : services.Preview((ports, _) => parsed.GetValue(boot) ? CheckBoot(ports) : Execute(ports)))
+        {
+            Description = "Checks this node and publishes the result for pcmk-kpatch check. The agent runs it every "
+                + "hour, and after a change of the packages.",
+            Example = "pcmk-kpatch self-check",
+        };
+    }
+
+    /// <summary>Law 7 at boot, where it is too early to ask the cluster.</summary>
+    public static int CheckBoot(NodePorts ports)
+    {
+        var failure = Attempt.Run(new CrashLog(new BootNotes(), ports, ThisHost.Now).NoteLastBoot);
+        var own = Fact.Try(ports.Probation.ReadQuarantined).OrNull() ?? [];
+        List<string> builds = [.. ports.Holds.ReadLastKnownQuarantines(), .. own];
+        failure = (builds.Count == 0 ? null : ports.Boot.RemoveBuilds(builds)) ?? failure;
+        return failure is null ? Exit.NothingToDo : Terminal.Refuse(failure);
+    }
 
     private static int Execute(NodePorts ports)
     {
-        var lacking = Fact.Try(() => AskDnf(ports)).OrNull();
-        // This does not wait for dnf, because this node may crash soon, too. If a patch is still loaded at boot after
-        // this, it is one of the findings.
+        // This comes first, because this node may crash soon, too. If a patch is still loaded at boot after this, it is
+        // one of the findings.
         var probation = Probation.Of(ports, ThisHost.Now);
         if (Fact.Try(() => probation.ApplyQuarantines(ports.Holds)).OrNull() is { } failure)
             Terminal.Warn(failure);
+        var standing = Fact.Try(() => new StandingCheck(ports)).OrNull();
+        standing?.Begin();
+        var lacking = Fact.Try(() => AskDnf(ports, standing)).OrNull();
+        try
+        {
+            return CheckNode(ports, lacking);
+        }
+        finally
+        {
+            standing?.Publish(Fact.Try(ports.Host.ReadPolicy).OrNull());
+        }
+    }
+
+    private static int CheckNode(NodePorts ports, LackingPackages? lacking)
+    {
         NoteBans(ports.Host);
         if (ports.Host.ReadPolicy() is not { } policy)
             return RemindWithoutAgent(ports);
@@ -50,7 +82,8 @@ internal static class SelfCheckCommand
             Terminal.Warn($"whether the reboot can wait was not published yet: {why}");
         var findings = new NodeFindings(
             DateTimeOffset.UtcNow,
-            [.. SelfCheck.Find(ports, policy, host, next), .. inPatch.OrNull() ?? [], .. ofRun.OrNull() ?? []]);
+            [.. SelfCheck.Find(ports, policy, host, next), .. inPatch.OrNull() ?? [], .. ofRun.OrNull() ?? [],
+                .. lacking?.Issues ?? []]);
         NodeAttributes.PublishPrivately(AttributeNames.Findings, findings.Text);
         if (Attempt.Run(() => Reminder.Update(ports, policy, SelfCheck.FindOffered(ports))) is { } notReminded)
             Terminal.Warn($"it is unknown whether this node lacks a patch: {notReminded}");
@@ -71,11 +104,15 @@ internal static class SelfCheckCommand
     }
 
     // Returns at once. The answers are there when the metadata is.
-    private static LackingPackages AskDnf(NodePorts ports)
+    private static LackingPackages AskDnf(NodePorts ports, StandingCheck? standing)
     {
         var release = ports.Kernel.Read().Release;
         var lacking = new LackingPackages(ports.Host.ReadPolicy(), release);
-        SelfCheck.AskMore = lacking.Ask;
+        SelfCheck.AskMore = dnf =>
+        {
+            lacking.Ask(dnf);
+            standing?.Ask(dnf);
+        };
         SelfCheck.LoadMetadata(release);
         return lacking;
     }
@@ -83,6 +120,10 @@ internal static class SelfCheckCommand
     // You may have disabled the agent, or put the node in standby, and forgotten that.
     private static int RemindWithoutAgent(NodePorts ports)
     {
+        // No monitor would notice that the packages which this node has just published are out of date.
+        _ = Fact.Try(() => Tool.TryRun("systemctl", ["start", "--no-block", "pcmk-kpatch-wake.path"]));
+        if (!File.Exists(Paths.SelfChecked))
+            _ = Attempt.Run(() => Files.Write(Paths.SelfChecked, ""));
         if (Fact.Try(ports.Forecast.Config).OrNull()?.Policy.OrNull() is { } policy)
             Reminder.Update(ports, policy, SelfCheck.FindOffered(ports));
         return Exit.NothingToDo;

@@ -262,9 +262,9 @@ internal sealed partial class ToolContractTests
     {
         Install("systemd-run", reply);
         if (isRunning)
-            Assert.That(SystemdRun.StartSelfCheck, Throws.Nothing);
+            Assert.That(SystemdRun.StartSelfCheck(), Is.False);
         else
-            AssertFails(SystemdRun.StartSelfCheck, reply);
+            AssertFails(() => _ = SystemdRun.StartSelfCheck(), reply);
     });
 
     private static Reply NotStarted(string why) => new(1, "", $"Failed to start transient service unit: {why}\n");
