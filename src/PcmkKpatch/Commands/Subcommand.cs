@@ -85,6 +85,14 @@ internal sealed class Subcommand : Command
         return option;
     }
 
+    /// <summary>An option that you can repeat.</summary>
+    public static Option<string[]> Texts(string name, string valueName, string help)
+    {
+        var option = new Option<string[]>(name) { Description = help, HelpName = valueName };
+        option.Validators.Add(RefuseOptionAsValue);
+        return option;
+    }
+
     /// <summary>An optional argument.</summary>
     public static Argument<string?> Word(string name, string help)
     {

@@ -52,6 +52,7 @@ internal static class Terminal
 [JsonSerializable(typeof(RehearsalReport))]
 [JsonSerializable(typeof(RolloutReport))]
 [JsonSerializable(typeof(UpdateReport))]
+[JsonSerializable(typeof(CveReport))]
 internal sealed partial class CommandJson : JsonSerializerContext;
 
 /// <summary>The values of the parameter "drain".</summary>

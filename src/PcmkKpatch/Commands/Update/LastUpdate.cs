@@ -13,7 +13,8 @@ internal sealed record LastUpdate(string Id, PastUpdate Past, IReadOnlyList<stri
     public Halt? Failure { get; private init; }
 
     public static PastUpdate Read(string id, string localNode, Policy? policy) =>
-        new(s_folder.ReadAll(id, localNode), PastUpdate.TakesPatchBack(policy));
+        new(PastUpdate.FindRecords(id, StoredMemory.ReadLog(), one => s_folder.ReadAll(one, localNode)),
+            PastUpdate.TakesPatchBack(policy));
 
     /// <summary>An undo does not count, so a second one changes nothing.</summary>
     /// <exception cref="UpdateRefusedException">There is none, or it cannot be taken back now.</exception>
@@ -33,7 +34,15 @@ internal sealed record LastUpdate(string Id, PastUpdate Past, IReadOnlyList<stri
             throw NotNow($"no node has got {open.DescribeWithOrigin()}. Withdraw that first");
         if (id is null)
             throw Nothing("no run of an update is known");
-        runs = runs.FindAll(run => run.Summary.Update == id);
+        // A catch-up within a day of its update belongs to that update, unless it has failed itself.
+        var log = StoredMemory.ReadLog();
+        if (parked is null && token?.State != TokenState.Halted && log.Find(id) is { Kind: UpdateKind.CatchUp } catchUp
+            && log.Find(catchUp.Baseline ?? "") is { Kind: not UpdateKind.Undo } update
+            && catchUp.Ended - update.Ended < ChangeWatch.Lasts)
+            id = update.Id;
+        bool IsOfIt(string? other) =>
+            other == id || (log.Find(other ?? "") is { Kind: UpdateKind.CatchUp } later && later.Baseline == id);
+        runs = runs.FindAll(run => IsOfIt(run.Summary.Update));
         var past = WithKernels(Read(id, host.Node, policy), runs, policy);
         List<string> nodes = [.. runs.Select(run => run.Node).Prepend(parked).OfType<string>().Distinct()];
         nodes.RemoveAll(node => !past.Records.ContainsKey(node));

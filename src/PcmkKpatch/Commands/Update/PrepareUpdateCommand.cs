@@ -32,14 +32,17 @@ internal static class PrepareUpdateCommand
         // If this is killed, it is not started again and again.
         var prepared = new PreparedUpdate(request.Id);
         folder.Write(prepared with { Problem = $"the download broke off: journalctl -u {Updater.PreparationUnit}" });
-        var approved = new Candidates().ReadKept().FirstOrDefault(kept => kept.Id == request.Digest)?.Approval;
+        var approved = request.Kind == UpdateKind.CatchUp && StoredMemory.ReadLog().Baseline is { } baseline
+            ? new StoredMemory(services.Host).ReadBaseline(baseline)
+            : new Candidates().ReadKept().FirstOrDefault(kept => kept.Id == request.Digest)?.Approval;
         var node = services.Host.Node;
         // On a parked node, the agent is stopped.
         var policy = services.Host.ReadPolicy() ?? JournalFile.OfThisNode.Read().Run?.Policy;
         var past = request.IsUndo ? LastUpdate.Read(request.Undoes, node, policy) : null;
+        var download = new UpdateDownload(node, approved, past) { Bad = StoredMemory.ReadBadChanges() };
         prepared = FindObstacle(node) is { } problem
             ? prepared with { Problem = problem }
-            : new UpdateDownload(node, approved, past).Prepare(request, services.Kernel.Read(), WantsPatch(policy));
+            : download.Prepare(request, services.Kernel.Read(), WantsPatch(policy));
         folder.Write(prepared);
         Terminal.Print(prepared.Problem ?? $"ready to update {InstallPackages.Of(prepared).Describe()}");
         return Exit.NothingToDo;

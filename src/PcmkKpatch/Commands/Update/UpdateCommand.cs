@@ -6,8 +6,15 @@ namespace PcmkKpatch.Commands;
 /// <param name="Kind">On a cluster that follows an approved file, all updates are the approved ones.</param>
 internal sealed record UpdateWish(UpdateKind Kind)
 {
-    /// <summary>The packages of an undo.</summary>
+    /// <inheritdoc cref="UpdateRequest.Packages"/>
     public IReadOnlyList<string> Packages { get; init; } = [];
+
+    public IReadOnlyList<string> Advisories { get; init; } = [];
+
+    public IReadOnlyList<string> Cves { get; init; } = [];
+
+    /// <summary>The text after --reason. Empty if there is none.</summary>
+    public string Purpose { get; init; } = "";
 
     /// <summary>The text after --at, or null.</summary>
     public string? At { get; init; }
@@ -26,6 +33,8 @@ internal sealed record UpdateWish(UpdateKind Kind)
 
     /// <summary>That request is what this command has placed, or would have. "3d" counts from then.</summary>
     public bool IsRepeatOf(UpdateRequest request) => !request.IsUnreadable && request.Packages.SequenceEqual(Packages)
+        && request.Advisories.SequenceEqual(Advisories) && request.Cves.SequenceEqual(Cves)
+        && request.Purpose == Purpose
         && (request.Kind == Kind || (request.Kind, Kind) is (UpdateKind.Approved, UpdateKind.All))
         && request.At == ReadTime(request.Since, out var error) && error is null;
 
@@ -49,6 +58,18 @@ internal static class UpdateCommand
     private static readonly Option<string?> s_at = Subcommand.Text(
         "--at", "TIME", "Begin then, or in the first window after that: 2026-12-05T22:00 or 3d");
 
+    private static readonly Option<bool> s_catchUp =
+        Subcommand.Flag("--catch-up", "Bring the nodes that are behind to the versions of the last update");
+
+    private static readonly Option<string[]> s_advisories =
+        Subcommand.Texts("--advisory", "ID", "Only the updates for this advisory. You can repeat it");
+
+    private static readonly Option<string[]> s_cves =
+        Subcommand.Texts("--cve", "ID", "Only the updates for this CVE. You can repeat it");
+
+    private static readonly Option<string?> s_reason =
+        Subcommand.Text("--reason", "TEXT", "For the report, such as the number of the change");
+
     private static readonly Option<bool> s_cancel =
         Subcommand.Flag("--cancel", "Withdraw the request. A node that is installing finishes its run");
 
@@ -56,11 +77,12 @@ internal static class UpdateCommand
         Subcommand.Flag("--repair", "Repeat the update of this node, after it has failed");
 
     private static readonly Argument<string[]> s_packages =
-        Subcommand.Words("PACKAGE", "With --undo: only these packages. For the kernel, name kernel");
+        Subcommand.Words("PACKAGE", "Only these packages, also with --undo. For the kernel, name kernel");
 
     public static Subcommand Define(Services services)
     {
-        Symbol[] ofRequest = [s_security, s_undo, s_hook, s_reboot, s_at, s_yes, s_wait, s_json];
+        Symbol[] ofChoice = [s_security, s_advisories, s_cves];
+        Symbol[] ofRequest = [.. ofChoice, s_catchUp, s_undo, s_hook, s_reboot, s_at, s_reason, s_yes, s_wait, s_json];
         var command = new Subcommand(
             CommandGroup.Everyday, "update", "update the packages of all nodes, one node at a time",
             [.. ofRequest, s_cancel, s_repair, s_packages], parsed => Execute(services, parsed))
@@ -69,18 +91,36 @@ internal static class UpdateCommand
                 + "asks. Then all nodes download and test their packages. If they agree on the versions, each node is "
                 + "drained once, updated, rebooted, and gets its live patch. Windows and holds apply. Ctrl-C does not "
                 + "withdraw the request, and you can repeat the command. Exit code 2 means that the update was "
-                + "refused, or with --wait that it has failed or was withdrawn.",
+                + "refused, or with --wait that it has failed, was withdrawn, or has left a node behind.",
             Example = "pcmk-kpatch update --security",
         };
-        return command.Alone(s_cancel, [.. ofRequest, s_repair]).Alone(s_repair, ofRequest)
-            .Alone(s_security, s_hook, s_reboot, s_undo).Alone(s_undo, s_hook, s_reboot);
+        return command.Alone(s_cancel, [.. ofRequest, s_repair, s_packages]).Alone(s_repair, [.. ofRequest, s_packages])
+            .Alone(s_security, s_hook, s_reboot, s_undo).Alone(s_undo, s_hook, s_reboot, s_advisories, s_cves)
+            .Alone(s_catchUp, [.. ofChoice, s_undo, s_hook, s_reboot, s_packages])
+            .Alone(s_hook, s_advisories, s_cves, s_packages);
     }
+
+    /// <summary>From now on, no configuration that you restore lets that request run (law 14).</summary>
+    public static void NoteWithdrawn(Services services, UpdateRequest request) =>
+        services.Preview((ports, _) => new UpdateMemory(ports, ThisHost.Now).NoteEnd(request, Caller.Name));
 
     private static int Execute(Services services, ParseResult parsed)
     {
-        var packages = parsed.GetValue(s_packages) ?? [];
-        if (packages is [var first, ..] && !parsed.GetValue(s_undo))
-            return Terminal.Refuse($"'{first}': only --undo takes the names of packages");
+        // As in dnf, a value may be a list with commas.
+        static List<string> Read(string[]? values) =>
+        [
+            .. (values ?? []).SelectMany(value => value.Split(',', StringSplitOptions.TrimEntries))
+                .Distinct().Order(StringComparer.Ordinal),
+        ];
+
+        var (packages, advisories) = (Read(parsed.GetValue(s_packages)), Read(parsed.GetValue(s_advisories)));
+        var cves = Read([.. (parsed.GetValue(s_cves) ?? []).Select(id => id.ToUpperInvariant())]);
+        List<string> words = [.. packages, .. advisories, .. cves];
+        if (words.Find(word => !UpdateRequest.IsPattern(word)) is { } wrong)
+            return Terminal.Refuse($"'{wrong}' is not the name of a package, an advisory or a CVE");
+        var purpose = parsed.GetValue(s_reason)?.Trim() ?? "";
+        if (PlainText.Clean(purpose, UpdateRequest.LongestPurpose) != purpose)
+            return Terminal.Refuse($"--reason takes one line of at most {UpdateRequest.LongestPurpose} characters");
         if (parsed.GetValue(s_reboot) && !parsed.GetValue(s_hook))
             return Terminal.Refuse("--reboot needs --hook. An update with dnf always reboots the nodes");
         if (parsed.GetValue(s_cancel))
@@ -92,11 +132,15 @@ internal static class UpdateCommand
             _ when parsed.GetValue(s_reboot) => UpdateKind.HookAndReboot,
             _ when parsed.GetValue(s_hook) => UpdateKind.Hook,
             _ when parsed.GetValue(s_undo) => UpdateKind.Undo,
+            _ when parsed.GetValue(s_catchUp) => UpdateKind.CatchUp,
             _ => parsed.GetValue(s_security) ? UpdateKind.Security : UpdateKind.All,
         };
         var wish = new UpdateWish(kind)
         {
-            Packages = [.. packages.Distinct().Order(StringComparer.Ordinal)],
+            Packages = packages,
+            Advisories = advisories,
+            Cves = cves,
+            Purpose = purpose,
             At = parsed.GetValue(s_at),
             IsConfirmed = parsed.GetValue(s_yes),
             Waits = parsed.GetValue(s_wait),
@@ -110,7 +154,10 @@ internal static class UpdateCommand
         // The nodes may change it at the same moment.
         while (updates.Read() is { } request)
         {
-            if (!updates.Swap(request, null))
+            if (!request.IsUnreadable)
+                NoteWithdrawn(services, request);
+            // A node may have deleted it since, because it has ended.
+            if (!updates.Swap(request, null) && updates.Read()?.Id == request.Id)
                 continue;
             var what = $"withdrawn: {request.DescribeWithOrigin()}";
             Terminal.Print(what);

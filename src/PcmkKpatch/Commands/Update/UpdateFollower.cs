@@ -4,7 +4,7 @@ using System.Text;
 namespace PcmkKpatch.Commands;
 
 /// <summary>Follows a request until all nodes are ready for it. With --wait, until it has ended.</summary>
-internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wish)
+internal sealed class UpdateFollower(Services services, IUpdates updates, UpdateWish wish)
 {
     // The tool would advise you to start the cluster, which must not happen during an update.
     private const string SeeStatus = "see: pcmk-kpatch status";
@@ -22,11 +22,13 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
     private readonly Stopwatch _blocked = new();
     private string _said = "";
 
+    private ThisHost Host => services.Host;
+
     /// <summary>The reboot of this node has ended the same command. Null if there is no result left to tell.</summary>
     public UpdateReport? Continue()
     {
         var lines = wish.Waits ? Files.ReadIfThere(Paths.Awaited, Files.ReadSmall)?.Split('\n') : null;
-        var awaited = lines is [var boot, var text, ..] && boot != host.BootId ? UpdateRequest.Parse(text) : null;
+        var awaited = lines is [var boot, var text, ..] && boot != Host.BootId ? UpdateRequest.Parse(text) : null;
         if (awaited is null || !wish.IsRepeatOf(awaited))
             return null;
         var open = Fact.Try(updates.Read).IsKnown(out var request, out _) ? request : CibOnDisk.Read().Update;
@@ -51,7 +53,7 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
     public UpdateReport Follow(UpdateRequest request)
     {
         if (wish.Waits)
-            Files.WriteDurably(Paths.Awaited, Encoding.UTF8.GetBytes($"{host.BootId}\n{request.Text}\n"));
+            Files.WriteDurably(Paths.Awaited, Encoding.UTF8.GetBytes($"{Host.BootId}\n{request.Text}\n"));
         var report = Watch(request);
         if (wish.Waits && report.End != UpdateEnd.Unknown)
             Files.Delete(Paths.Awaited);
@@ -63,7 +65,7 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
         for (; ; Thread.Sleep(seen.IsAgreed ? s_slowPoll : s_poll))
         {
             // This node may be out of the cluster for its own run.
-            var asked = Fact.Try(() => StatusQuery.Begin(host)());
+            var asked = Fact.Try(() => StatusQuery.Begin(Host)());
             if (!asked.IsKnown(out var query, out _))
             {
                 if (!wish.Waits || HasLasted(true))
@@ -110,7 +112,7 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
 
     // Law 8.
     private static UpdateReport WithOutage(UpdateReport end, Advice advice) => advice.IsOnlyOfServices
-        ? new(end.End, $"{end.Summary}. But {advice.Summary}", advice.WhatToDo)
+        ? new(end.End, $"{end.Summary}. But {advice.Summary}", advice.WhatToDo) { Behind = end.Behind }
         : end;
 
     private bool HasLasted(bool isBlocked)
@@ -169,9 +171,14 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
             .Where(history => history.Runs.Any(run => run.Update == request.Id && run.Updated is not null))
             .Select(history => history.Node).ToList();
         var left = request.Open.Except(updated).Where(node => HasWork(request, node, query)).ToList();
-        return left.Count == 0
-            ? new(UpdateEnd.Updated, $"Done on all nodes: {request.Describe()}")
-            : new(UpdateEnd.Withdrawn, $"The request was withdrawn before {string.Join(", ", left)} got it");
+        var entry = query.Log.Find(request.Id);
+        if (left.Count > 0 && entry?.IsFinished != true)
+            return new(UpdateEnd.Withdrawn, $"The request was withdrawn before {string.Join(", ", left)} got it");
+        var leftOut = query.View.Nodes.Where(node => node.IsMember).Select(node => node.Name).Except(request.Nodes);
+        var done = $"Done on {(leftOut.Any() ? string.Join(", ", request.Nodes) : "all nodes")}: {request.Describe()}";
+        return entry is { Behind.Count: > 0 } && Catalogue.FleetBehind.With(entry.Behind) is var behind
+            ? new(UpdateEnd.Behind, $"{done}. But {behind.Why}", Step.Of(behind).Words) { Behind = entry.Behind }
+            : new(UpdateEnd.Updated, done);
     }
 
     // You have seen why, so no node has to remind you. One for the approved file would only be placed again.
@@ -179,7 +186,11 @@ internal sealed class UpdateFollower(IHost host, IUpdates updates, UpdateWish wi
     {
         var issue = Catalogue.UpdateRefused.With(refused.RefusedBy, refused.Reason);
         if (refused.Kind != UpdateKind.Approved && updates.Swap(refused, null))
-            OperatorAction.Announce(host, Event.UpdateWithdrawn, $"withdrawn, because {issue.Why}");
+        {
+            OperatorAction.Announce(Host, Event.UpdateWithdrawn, $"withdrawn, because {issue.Why}");
+            UpdateCommand.NoteWithdrawn(services, refused);
+        }
+
         return UpdateReport.Refuse(issue with { Remedy = "fix that, and type this command again" });
     }
 }

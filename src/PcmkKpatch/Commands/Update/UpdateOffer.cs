@@ -1,3 +1,5 @@
+using PcmkKpatch.Core.Stored;
+
 namespace PcmkKpatch.Commands;
 
 /// <summary>What "update" shows before it asks: the packages, the kernel, and what the services do.</summary>
@@ -32,10 +34,14 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     }
 
     /// <summary>What you must fix first.</summary>
-    /// <param name="isUndo">The failure that an undo is for is no obstacle, and each run checks itself.</param>
-    public IReadOnlyList<Issue> FindObstacles(bool isUndo)
+    public IReadOnlyList<Issue> FindObstacles(UpdateRequest request)
     {
-        if (isUndo)
+        var older = Nodes.Select(view.Node).Where(node => node!.Published(AttributeNames.Product) is not null)
+            .FirstOrDefault(node => OlderNodes.MayBeOlder(node!));
+        if (older is not null && (request.IsChosen || request.Purpose.Length > 0 || request.Kind == UpdateKind.CatchUp))
+            return [Catalogue.UpdateOlderNode.With(older.Name)];
+        // The failure that an undo is for is no obstacle, and each run checks itself.
+        if (request.IsUndo)
             return [.. ClusterChecks.CheckForUndo(view, ReadVotes)];
         var withAgent = view.FindNodesWithAgent();
         List<Issue> issues = [.. Refusals.Where(issue => !IsPassing(issue))];
@@ -60,6 +66,7 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     public UpdateProposal Complete(UpdateProposal proposal, UpdateRequest request, Policy policy) => proposal with
     {
         Nodes = request.Nodes,
+        OfNodes = [.. proposal.OfNodes.Where(one => request.Nodes.Contains(one.Node))],
         When = DescribeStart(request, policy),
         Interruptions = request.Failure is null ? plan.Interruptions?.Select(one => $"{one}").ToList() : null,
         Warnings = warnings,
@@ -77,12 +84,10 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
             PrintPackages(proposal);
         foreach (var (head, text) in proposal.Remarks)
             Write(head, text);
-        var hasOtherKernel = proposal.Kernel.Length > 0
-            && request.Nodes.Any(node => view.Node(node)![AttributeNames.Kernel] != proposal.Kernel);
-        if (request.AsksForHook || proposal.Packages.Count > 0 || hasOtherKernel)
+        if (request.AsksForHook || proposal.OfNodes.Any(node => node.IsChanged))
             PrintCourse(proposal, request);
         else
-            Write("Next", "the other nodes ask their dnf. Only one that has something to change leaves the cluster");
+            Write("Next", "each node asks its dnf. Only one that has something to change leaves the cluster");
     }
 
     /// <summary>You type an undo in an incident. That is no time to fix the setup, so it gets one line.</summary>
@@ -93,18 +98,14 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
 
     private static void PrintPackages(UpdateProposal proposal)
     {
-        var changes = proposal.Packages;
-        var width = changes.Select(change => change.Name.Length).DefaultIfEmpty().Max();
-        foreach (var change in changes)
-            Terminal.Print($"  {change.Name.PadRight(width)}  {change.DescribeVersions()}");
-        var size = proposal.Bytes is { } bytes ? $", {bytes / 1e6:0.#} MB" : "";
-        Write("Packages", changes.Count == 0
-            ? $"none on {proposal.Node}. Other nodes may have some"
-            : $"{PreparedUpdate.Count(changes.Count)} on {proposal.Node}{size}. The other nodes must get the same "
-                + "versions");
+        foreach (var line in NodeChanges.ListPackages(proposal.OfNodes))
+            Terminal.Print(line);
+        Write("Packages", NodeChanges.DescribeCounts(proposal.OfNodes));
+        foreach (var fix in proposal.Fixes)
+            Write("Fixes", fix.ToString());
         foreach (var skipped in proposal.Skipped)
             Write("Skipped", skipped.ToString());
-        Write("Kernel", proposal.KernelWhy!);
+        Write("Kernel", proposal.KernelWhy ?? "as now");
     }
 
     private void PrintCourse(UpdateProposal proposal, UpdateRequest request)
@@ -112,6 +113,7 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
         var what = request switch
         {
             { AsksForHook: true } => "Each is drained once",
+            { Kind: UpdateKind.CatchUp } => "Each that is behind is drained once, updated and rebooted",
             { IsUndo: true } => "Each that has the update is drained once, and rebooted",
             _ => "Each is drained once, updated and rebooted",
         };

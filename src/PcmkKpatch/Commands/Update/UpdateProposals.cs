@@ -1,12 +1,33 @@
 namespace PcmkKpatch.Commands;
 
-/// <summary>Asks dnf what each kind of update would do, and completes the request with the answer.</summary>
+/// <summary>A member of the cluster that is online.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Kernel">The release of its kernel. Empty if its agent is stopped.</param>
+/// <param name="Packages">Null if it has not published them.</param>
+internal sealed record UpdatedNode(string Name, string Kernel, IReadOnlyList<InstalledPackage>? Packages)
+{
+    /// <summary>All of them, in an order that is the same on each node.</summary>
+    public static List<UpdatedNode> ReadAll(ClusterView view, string running, IUpdateMemory memory)
+    {
+        UpdatedNode Read(NodeView node) => node.Name == view.LocalNode
+            ? new(node.Name, running, Rpm.ReadInstalled())
+            : new(node.Name, node[AttributeNames.Kernel], memory.ReadInventory(node.Name)?.Packages);
+        var members = view.Nodes.Where(node => node.HasJoined || node.Name == view.LocalNode);
+        return [.. members.OrderBy(node => node.Name, StringComparer.Ordinal).Select(Read)];
+    }
+}
+
+/// <summary>Asks dnf what each kind of update would do on each node.</summary>
 /// <param name="running">The kernel of this node.</param>
 /// <param name="policy">The agent's parameters.</param>
 /// <param name="cluster">The cluster. dnf loads its metadata while that is read.</param>
-internal sealed class UpdateProposals(KernelView running, Policy policy, Lazy<ClusterView> cluster)
+/// <param name="memory">Has the packages of the other nodes.</param>
+internal sealed class UpdateProposals(
+    KernelView running, Policy policy, Lazy<ClusterView> cluster, IUpdateMemory memory)
 {
     private string Node => cluster.Value.LocalNode;
+
+    private List<UpdatedNode> Nodes => field ??= UpdatedNode.ReadAll(cluster.Value, running.Release, memory);
 
     public UpdateProposal OfHook(bool reboots)
     {
@@ -15,18 +36,33 @@ internal sealed class UpdateProposals(KernelView running, Policy policy, Lazy<Cl
         return new(Node, [], [], Kernel: "") { Remarks = [("Hook", hook)] };
     }
 
-    /// <param name="kind">All, security or approved.</param>
-    /// <param name="approved">The file that the cluster follows, or null.</param>
+    /// <param name="request">The request, without its kernel.</param>
+    /// <param name="file">The file that the cluster follows, or the baseline of a catch-up. Or null.</param>
     /// <exception cref="UpdateRefusedException">It is impossible.</exception>
-    public UpdateProposal OfUpdate(UpdateKind kind, Approval? approved)
+    public UpdateProposal OfUpdate(UpdateRequest request, Approval? file)
     {
         using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
-        var update = new DnfUpdate(dnf, Node, running, PrepareUpdateCommand.WantsPatch(policy));
-        if (approved is not null)
-            return kind == UpdateKind.Approved ? OfApproved(update, approved) : OfUnlisted(update, approved);
-        var others = cluster.Value.Nodes.Where(node => node.IsMember).Select(node => node[AttributeNames.Kernel]);
-        var kernel = update.Choice.Choose(kind == UpdateKind.Security, others);
-        return Of(update.Preview(kernel.Release, kind == UpdateKind.Security), kernel.Release, kernel.Why);
+        var names = Nodes.SelectMany(node => node.Packages ?? []).Select(package => package.Name).ToHashSet();
+        var wantsPatch = PrepareUpdateCommand.WantsPatch(policy);
+        var update = new DnfUpdate(dnf, Node, running, wantsPatch, StoredMemory.ReadBadChanges());
+        var choice = request.IsChosen ? new DnfChoice(dnf, request) : null;
+        if (choice?.FindUnknown(names) is { } unknown)
+            throw new UpdateRefusedException(unknown);
+        var (kernel, why) = ChooseKernel(update, request, file, choice);
+        var preview = update.Preview(request with { Kernel = kernel }, file);
+        var exact = request.Kind is UpdateKind.Approved or UpdateKind.CatchUp ? file : null;
+        var nodes = Nodes.ConvertAll(node => Forecast(node, update, preview, exact, kernel));
+        var fixes = nodes.DistinctBy(node => node.Outline)
+            .SelectMany(node => update.Forecast.FindFixes(node.Packages ?? [], node.Running, node.Kernel));
+        var isHeld = exact is not null && preview.Kernel != exact.ChooseKernel(running.Release);
+        return new(Node, preview.Changes, preview.Skipped, kernel)
+        {
+            OfNodes = nodes,
+            Fixes = SecurityFix.Unite(fixes),
+            Bytes = preview.Bytes,
+            ChangesNode = preview.Changes.Count > 0 || preview.Kernel != running.Release,
+            KernelReason = isHeld ? $"{exact!.Kernel} is skipped" : why,
+        };
     }
 
     /// <exception cref="UpdateRefusedException">It is impossible.</exception>
@@ -35,55 +71,39 @@ internal sealed class UpdateProposals(KernelView running, Policy policy, Lazy<Cl
         if (last.Past.FindObstacle(names) is { } obstacle)
             throw new UpdateRefusedException(obstacle);
         using var dnf = new DnfSession(DnfView.Current, DnfUpdate.Deadline);
-        var undo = new DnfUndo(dnf, Node, isWhole: names.Count == 0);
-        var kernels = last.Past.FindKernels(names);
-        // dnf can only solve it on a node that has the update.
-        var isHere = last.Nodes.Contains(Node);
-        var node = isHere ? Node : last.Nodes[0];
-        var list = undo.KeepAllowed(last.Past.Choose(node, names, isHere ? Rpm.ReadInstalled() : null));
-        var preview = isHere ? undo.Preview(list, running.Release) : null;
-        var changes = preview?.Changes ?? list.Wanted;
-        var hasNewKernel = cluster.Value.Nodes.Any(one => one[AttributeNames.Kernel] != kernels?.Former);
-        var reopened = undo.FindReopened(changes, hasNewKernel ? kernels : null, running.Release);
-        return new(node, changes, preview?.Skipped ?? list.ListSkipped(), kernels?.Former ?? "")
+        return new UndoProposal(dnf, last, names, Node).Make(Nodes, running.Release);
+    }
+
+    private NodeChanges Forecast(UpdatedNode node, DnfUpdate update, UpdatePreview own, Approval? exact, string kernel)
+    {
+        if (node.Name == Node)
+            return new(Node, own.Changes, node.Kernel, own.Kernel);
+        var next = exact?.ChooseKernel(node.Kernel) ?? (kernel.Length > 0 ? kernel : node.Kernel);
+        if (node.Packages is not { } there)
+            return new(node.Name, Packages: null, node.Kernel, next);
+        var here = Nodes.Find(one => one.Name == Node)!.Packages!;
+        var changes = exact is null
+            ? update.Forecast.FindChanges(own, here, there, node.Kernel)
+            : update.FindBehind(exact, there, node.Kernel);
+        return new(node.Name, changes, node.Kernel, next);
+    }
+
+    private (string Kernel, string Why) ChooseKernel(
+        DnfUpdate update, UpdateRequest request, Approval? file, DnfChoice? choice)
+    {
+        if (request.Kind == UpdateKind.CatchUp)
+            return (file!.Kernel, "it is that of the last update");
+        if (request.Kind == UpdateKind.Approved)
+            return (file!.ChooseKernel(running.Release), $"it is {file}");
+        if (file is not null)
+            return ("", $"only packages change that {policy.Approved} does not name");
+        var kernels = Nodes.Select(node => node.Kernel).Where(kernel => kernel.Length > 0).ToList();
+        var own = update.Choice.Choose(request.Kind == UpdateKind.Security, kernels);
+        return choice?.ChooseKernel(update.Kernels, own.Release, kernels.Min(KernelRelease.Order)!) switch
         {
-            Bytes = preview?.Bytes,
-            KernelWhy = kernels is var (former, own) ? $"{former}, instead of {own}, which stays installed" : "as now",
-            Reopened = reopened,
-            Remarks = [.. RemarkOnUndo(last, reopened, isHere ? null : node)],
+            "" => ("", "you have chosen no newer one"),
+            { } chosen when chosen != own.Release => (chosen, "you have chosen it"),
+            _ => (own.Release, own.Why),
         };
     }
-
-    private IEnumerable<(string, string)> RemarkOnUndo(LastUpdate last, IReadOnlyList<string>? reopened, string? other)
-    {
-        yield return ("Undoes", $"the update {(last.Origin is { } origin ? $"that {origin}, " : "")}"
-            + $"on {string.Join(", ", last.Nodes)}");
-        foreach (var cves in reopened is { Count: > 0 } ? reopened.Chunk(100) : [])
-            yield return ("Reopens", string.Join(", ", cves));
-        if (reopened is not { Count: > 0 })
-            yield return ("Reopens", reopened is null ? "unknown: no repository has advisories for these" : "no CVE");
-        if (other is not null)
-            yield return ("Note", $"dnf on {other} decides about the packages that need one of these, or that stay");
-        if (policy.Approved is { } path)
-            yield return ("Note", $"the nodes only follow {path} again if you change it, or run: pcmk-kpatch update");
-    }
-
-    private UpdateProposal OfApproved(DnfUpdate update, Approval approved)
-    {
-        var kernel = approved.ChooseKernel(running.Release);
-        var preview = update.Preview(kernel, approved);
-        var why = preview.Kernel == kernel ? $"it is {approved}" : $"{DnfKernels.Held} the approved one";
-        return Of(preview, kernel, why);
-    }
-
-    private UpdateProposal OfUnlisted(DnfUpdate update, Approval approved) =>
-        Of(update.PreviewUnlisted(approved), kernel: "", $"only packages change that {policy.Approved} does not name");
-
-    private UpdateProposal Of(UpdatePreview preview, string kernel, string why) =>
-        new(Node, preview.Changes, preview.Skipped, kernel)
-        {
-            Bytes = preview.Bytes,
-            ChangesNode = preview.Changes.Count > 0 || preview.Kernel != running.Release,
-            KernelWhy = new UpdateKernel(preview.Kernel, why, LeftOut: null).Describe(running.Release),
-        };
 }

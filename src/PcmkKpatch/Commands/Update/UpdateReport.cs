@@ -11,6 +11,9 @@ internal enum UpdateEnd
     Updated,
     NothingToDo,
 
+    /// <summary>It has ended, but a node lacks its versions.</summary>
+    Behind,
+
     /// <summary>No node was drained.</summary>
     Refused,
 
@@ -39,6 +42,9 @@ internal sealed record UpdateReport
     /// <summary>What refuses the update.</summary>
     public IReadOnlyList<Issue> Issues { get; init; } = [];
 
+    /// <summary>The nodes that lack the versions of the update, after it has ended.</summary>
+    public IReadOnlyList<string> Behind { get; init; } = [];
+
     /// <summary>Null if the update was requested before.</summary>
     public UpdateProposal? Preview { get; init; }
 
@@ -59,7 +65,7 @@ internal sealed record UpdateReport
             PrintText();
         return End switch
         {
-            UpdateEnd.Refused or UpdateEnd.Failed or UpdateEnd.Withdrawn => Exit.ActionRequired,
+            UpdateEnd.Refused or UpdateEnd.Failed or UpdateEnd.Withdrawn or UpdateEnd.Behind => Exit.ActionRequired,
             UpdateEnd.Unknown => Exit.NotDone,
             _ => Exit.NothingToDo,
         };
@@ -89,11 +95,19 @@ internal sealed record UpdateReport
 internal sealed record UpdateProposal(
     string Node, IReadOnlyList<PackageChange> Packages, IReadOnlyList<SkippedPackage> Skipped, string Kernel)
 {
+    /// <summary>What is expected to change on each node that takes part.</summary>
+    public IReadOnlyList<NodeChanges> OfNodes { get; init; } = [];
+
+    /// <summary>The security advisories that it brings.</summary>
+    public IReadOnlyList<SecurityFix> Fixes { get; init; } = [];
+
     /// <summary>The size of the download. Null if it is unknown.</summary>
     public long? Bytes { get; init; }
 
     /// <summary>The kernel, and why it is that one. Null with the hook.</summary>
-    public string? KernelWhy { get; init; }
+    public string? KernelWhy => OfNodes.Count == 0
+        ? null
+        : NodeChanges.DescribeKernels(OfNodes) + (KernelReason is null ? "" : $": {KernelReason}");
 
     /// <summary>The CVEs that an undo opens again. Null if it is no undo, or if no advisory says.</summary>
     public IReadOnlyList<string>? Reopened { get; init; }
@@ -114,6 +128,8 @@ internal sealed record UpdateProposal(
     public long? EstimatedSeconds { get; init; }
 
     public IReadOnlyList<Issue> Warnings { get; init; } = [];
+
+    internal string? KernelReason { get; init; }
 
     /// <summary>The node that has made it would get other packages, or another kernel.</summary>
     internal bool ChangesNode { get; init; } = Packages.Count > 0;

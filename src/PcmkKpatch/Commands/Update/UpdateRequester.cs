@@ -11,7 +11,7 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
 
     private readonly Lazy<ClusterView> _cluster = new(() => ReadWithAgents(services.Cluster));
 
-    private UpdateFollower Follower => new(services.Host, updates, wish);
+    private UpdateFollower Follower => new(services, updates, wish);
 
     public int Execute()
     {
@@ -64,7 +64,7 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
             // dnf and Pacemaker are asked at the same time.
             var asked = Task.Run(propose);
             var offer = UpdateOffer.Read(services, _cluster.Value);
-            if (offer.FindObstacles(draft.IsUndo) is { Count: > 0 } obstacles)
+            if (offer.FindObstacles(draft) is { Count: > 0 } obstacles)
                 return UpdateReport.Refuse(obstacles);
             if (!draft.AsksForHook)
                 wish.Say("Asking dnf …");
@@ -88,11 +88,16 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
     private (UpdateRequest, Func<UpdateProposal>, Issue?) Draft(
         Policy policy, UpdateRequest? earlier, DateTimeOffset now, bool isNext)
     {
-        var (host, proposals) = (services.Host, new UpdateProposals(services.Kernel.Read(), policy, _cluster));
+        var (host, memory) = (services.Host, new StoredMemory(services.Host));
+        var proposals = new UpdateProposals(services.Kernel.Read(), policy, _cluster, memory);
         var draft = new UpdateRequest
         {
             Id = Guid.NewGuid().ToString("N")[..12],
             Kind = wish.Kind,
+            Packages = wish.Packages,
+            Advisories = wish.Advisories,
+            Cves = wish.Cves,
+            Purpose = wish.Purpose,
             At = wish.ReadTime(now, out _),
             Kernel = "",
             Nodes = [],
@@ -109,18 +114,38 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
         if (draft.IsUndo)
         {
             var last = LastUpdate.Find(host, policy, services.Tokens.Read(), earlier);
-            draft = draft with { Undoes = last.Id, Packages = wish.Packages, Failure = last.Failure };
+            draft = draft with { Undoes = last.Id, Failure = last.Failure };
             return (draft, () => proposals.OfUndo(last, wish.Packages), null);
         }
 
-        if (policy.Approved is null)
-            return (draft, () => proposals.OfUpdate(wish.Kind, approved: null), null);
+        if (draft.Kind == UpdateKind.CatchUp)
+        {
+            var baseline = ReadBaseline(memory);
+            return (draft, () => proposals.OfUpdate(draft, baseline), null);
+        }
+
+        return policy.Approved is null
+            ? (draft, () => proposals.OfUpdate(draft, file: null), null)
+            : DraftApproved(draft, policy, proposals, isNext);
+    }
+
+    private static Approval ReadBaseline(StoredMemory memory)
+    {
+        static UpdateRefusedException Refuse(string why) => new(Catalogue.UpdateNoBaseline.With(why));
+        var id = memory.ReadKept().Merge(memory.ReadShared()).Baseline ?? throw Refuse("no update has finished yet");
+        return memory.ReadBaseline(id) ?? throw Refuse("no node that is online has the versions of the last update");
+    }
+
+    private (UpdateRequest, Func<UpdateProposal>, Issue?) DraftApproved(
+        UpdateRequest draft, Policy policy, UpdateProposals proposals, bool isNext)
+    {
         var selection = new Selection(policy, services.Kernel, new Candidates());
         if (!selection.Current.IsKnown(out var current, out var unknown))
-            throw new UpdateRefusedException(Catalogue.ApprovedUnreadable.With(policy.Approved, unknown));
-        var kind = wish.Kind == UpdateKind.All ? UpdateKind.Approved : wish.Kind;
+            throw new UpdateRefusedException(Catalogue.ApprovedUnreadable.With(policy.Approved!, unknown));
+        var kind = wish.Kind == UpdateKind.All && !draft.IsChosen ? UpdateKind.Approved : wish.Kind;
         var wait = kind == UpdateKind.Approved && !isNext ? selection.FindWait(current) : null;
-        return (draft with { Kind = kind, Digest = current.Digest }, () => proposals.OfUpdate(kind, current), wait);
+        draft = draft with { Kind = kind, Digest = current.Digest };
+        return (draft, () => proposals.OfUpdate(draft, current), wait);
     }
 
     private static void Require(Issue? issue)
@@ -138,6 +163,8 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
                 : new(UpdateEnd.Unknown, "the request has just changed", "try again");
         }
 
+        if (earlier is not null)
+            UpdateCommand.NoteWithdrawn(services, earlier);
         if (earlier is { IsRefused: false })
             OperatorAction.Announce(services.Host, Event.UpdateWithdrawn, $"replaced: {earlier.DescribeWithOrigin()}");
         var at = request.At is { } time ? $", for {TimeText.Utc(time)}" : "";

@@ -2,7 +2,7 @@ namespace PcmkKpatch.Commands;
 
 /// <summary>The requested update, for "status", "plan" and "update".</summary>
 /// <param name="State">preparing, ready, refused or unreadable.</param>
-/// <param name="Kind">all, security, hook, hook-and-reboot, approved or undo.</param>
+/// <param name="Kind">all, security, hook, hook-and-reboot, approved, undo or catch-up.</param>
 /// <param name="Kernel">The kernel that all nodes run afterwards; empty if it stays, or if only the hook knows.</param>
 /// <param name="Open">The nodes that are still to be updated.</param>
 /// <param name="Done">The nodes that are updated, or had nothing to do.</param>
