@@ -32,13 +32,30 @@ internal sealed record KnownRuns
     public Func<string, string?, PreparedUpdate?> ReadUpdate { get; init; } =
         (id, other) => Fact.Try(() => new UpdateFolder(Paths.Updates).Read(id, other)).OrNull();
 
+    /// <summary>The name of the cluster; null if it is unknown.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>How the requests for updates have ended.</summary>
+    public UpdateLog Log { get; init; } = UpdateLog.Empty;
+
+    /// <summary>The request that has not ended, or null.</summary>
+    public UpdateRequest? Request { get; init; }
+
     /// <summary>What else you should know.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
 
     /// <param name="host">This node.</param>
     /// <param name="readNewest">Reads the newest patch on this node.</param>
     /// <param name="now">The current time.</param>
-    public static KnownRuns Read(IHost host, Func<PatchModule?> readNewest, DateTimeOffset now)
+    public static KnownRuns Read(IHost host, Func<PatchModule?> readNewest, DateTimeOffset now) =>
+        ReadRuns(host, readNewest, now) with
+        {
+            Cluster = ClusterQuery.ReadStoredName(),
+            Log = Fact.Try(StoredMemory.ReadLog).OrNull() ?? UpdateLog.Empty,
+            Request = CibOnDisk.Read().Update,
+        };
+
+    private static KnownRuns ReadRuns(IHost host, Func<PatchModule?> readNewest, DateTimeOffset now)
     {
         var (mon, stored) = (BackgroundQuery.Start(CrmMon.Ask), BackgroundQuery.Start(CibAdmin.QueryOurs));
         var notes = new List<string>();

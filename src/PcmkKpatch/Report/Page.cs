@@ -10,6 +10,9 @@ internal static class ReportPage
     public static string Of(RolloutReport report)
     {
         var where = report.LocalNode is { } node ? $" on {Html.Name(node)}" : "";
+        var by = report.WrittenBy is { } person ? $" for {Html.Name(person)}" : "";
+        var title = $"Patches and updates{(report.Cluster is { } name ? $" of {Html.Text(name)}" : "")}";
+        var withdrawals = Notes("Withdrawals", [.. report.Withdrawals.Select(one => one.ToString())]);
         var rollouts = string.Concat(report.Rollouts.Select((rollout, i) => Rollout(rollout, $"{i + 1}")).Reverse());
         return $"""
             <!DOCTYPE html>
@@ -20,7 +23,7 @@ internal static class ReportPage
             <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <meta name="referrer" content="no-referrer">
-            <title>Live patch report of {TimeText.Utc(report.Written)}</title>
+            <title>{title}, {TimeText.Utc(report.Written)}</title>
             <style>
             {PageStyle.Css}
             </style>
@@ -28,10 +31,11 @@ internal static class ReportPage
             <body>
             {PhaseKind.Definitions}
             <main>
-            <h1>Kernel live patches: {Html.Text(report.Asked)}</h1>
-            <p class="soft">Written {TimeText.Utc(report.Written)}{where} by pcmk-kpatch {Html.Text(report.Version)}.
-            Times are in UTC, by the clock of each node.</p>
-            {PageOverview.Nodes(report)}{Notes("Notes", report.Notes)}{PageOverview.Rollouts(report)}{rollouts}</main>
+            <h1>{title}: {Html.Text(report.Asked)}</h1>
+            <p class="soft">Written {TimeText.Utc(report.Written)}{where}{by}
+            by pcmk-kpatch {Html.Text(report.Version)}. Times are in UTC, by the clock of each node.</p>
+            {PageOverview.Nodes(report)}{Notes("Notes", report.Notes)}{PageOverview.Rollouts(report)}
+            {withdrawals}{rollouts}</main>
             </body>
             </html>
 
@@ -56,6 +60,8 @@ internal static class ReportPage
         {Fact("Tried", ReportWords.Trials(rollout) is { } tried ? Html.Text(tried) : null)}
         {Fact("Started by", rollout.StartedBy.Count > 0 ? Html.Names(rollout.StartedBy) : null)}
         {Fact("Requested", rollout.Requested is { } asked ? TimeText.Utc(asked) : null)}
+        {Fact("Reason", rollout.Reason is { } reason ? Html.Text(reason) : null)}
+        {string.Concat(rollout.Fixes.Select(fix => Fact("Fixes", Html.Text(fix.ToString()))))}
         {string.Concat(rollout.Patches.Select(Patch))}</dl>
         <h3>Timeline</h3>
         {Picture(rollout, id)}

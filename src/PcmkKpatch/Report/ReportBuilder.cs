@@ -21,22 +21,31 @@ internal sealed class ReportBuilder(
     public RolloutReport? Last()
     {
         if (Current is not { } current)
-            return null;
+            return OnlyWithdrawals("the last rollout", DateTimeOffset.MinValue);
         var listed = _all.TakeLast(MostInOverview).ToList();
         var gaps = FindGaps(listed.Count < _all.Count ? listed[0].Began : DateTimeOffset.MinValue);
         var overview = new Overview([.. listed.Select(Outline)], gaps);
-        return Report("the last rollout", [Rollout(current)], []) with { Overview = overview };
+        return Report("the last rollout", [Rollout(current)], []) with
+        {
+            Overview = overview,
+            Withdrawals = FindWithdrawals(current.Began),
+        };
     }
 
     /// <summary>All rollouts that ended since then; null if there is none.</summary>
     public RolloutReport? Since(DateTimeOffset since)
     {
         var rollouts = _all.Where(rollout => rollout.Ended >= since).Select(Rollout).ToList();
+        var asked = $"all rollouts since {TimeText.Utc(since)}";
         if (rollouts.Count == 0)
-            return null;
+            return OnlyWithdrawals(asked, since);
         var gaps = FindGaps(since);
-        var report = Report($"all rollouts since {TimeText.Utc(since)}", rollouts, []);
-        return report with { Gaps = gaps, Overview = new(rollouts, gaps) };
+        return Report(asked, rollouts, []) with
+        {
+            Gaps = gaps,
+            Overview = new(rollouts, gaps),
+            Withdrawals = FindWithdrawals(since),
+        };
     }
 
     /// <summary>One run; null if it is unknown.</summary>
@@ -53,13 +62,25 @@ internal sealed class ReportBuilder(
         return Report($"the run {id}", [WithCves(rollout, alone)], notes);
     }
 
+    private RolloutReport? OnlyWithdrawals(string asked, DateTimeOffset since) =>
+        FindWithdrawals(since) is [_, ..] found ? Report(asked, [], []) with { Withdrawals = found } : null;
+
+    private List<ReportedWithdrawal> FindWithdrawals(DateTimeOffset since) =>
+        [.. known.Log.Entries.Where(entry => !entry.IsFinished && entry.Ended >= since).Select(ReportedWithdrawal.Of)];
+
+    private string? FindReason(PastRollout rollout) => rollout.Runs.Select(run => run.Summary.Update).OfType<string>()
+        .Select(id => known.Request?.Id == id ? known.Request.Purpose : known.Log.Find(id)?.Purpose)
+        .FirstOrDefault(purpose => purpose is { Length: > 0 });
+
     private RolloutReport Report(string asked, IReadOnlyList<ReportedRollout> rollouts, IEnumerable<string> notes)
     {
         var reboots = RebootStatus.Of(known.Nodes ?? []);
         return new()
         {
             Asked = asked,
+            Cluster = known.Cluster,
             Written = now.UtcDateTime,
+            WrittenBy = Caller.Name,
             LocalNode = known.LocalNode,
             Version = ThisProgram.Version,
             ClusterAsked = known.Nodes is not null,
@@ -119,6 +140,7 @@ internal sealed class ReportBuilder(
             Interruptions = CountInterruptions(rollout),
             StartedBy = rollout.StartedBy,
             Requested = rollout.Runs.Min(run => run.Summary.Requested) is { } asked ? ToWholeSeconds(asked) : null,
+            Reason = FindReason(rollout),
             Patches = rollout.Patches,
             Nodes = [.. rollout.LastOfEach.Select(last => Node(rollout, last))],
             Runs = [.. rollout.Runs.Select(WithPackages)],
@@ -162,7 +184,12 @@ internal sealed class ReportBuilder(
         // The node has left out its live patch after it had told the others, because a newer one came.
         if (prepared?.Changes.Count > run.Summary.Updated)
             prepared = prepared.WithoutPatch();
-        return ReportedRun.Of(run) with { Packages = prepared?.Changes, Skipped = prepared?.Skipped };
+        return ReportedRun.Of(run) with
+        {
+            Packages = prepared?.Changes,
+            Skipped = prepared?.Skipped,
+            Fixes = prepared?.Fixes ?? [],
+        };
     }
 
     private RolledPatch Patch(PastRollout rollout, RolledPatch patch)

@@ -13,6 +13,9 @@ internal static class ReportText
         void Line(string head, string? value) => TerminalText.WriteWrapped(text, head, value, Indent);
         var by = report.LocalNode is { } node ? $", as {node} knows it" : "";
         Line("Report", $"{report.Asked}{by}; times are in UTC, by each node's own clock");
+        Line("Cluster", report.Cluster);
+        foreach (var withdrawal in report.Withdrawals)
+            Line("Withdrawn", withdrawal.ToString());
         foreach (var note in report.Notes)
             Line("Note", note);
         foreach (var gap in report.Gaps)
@@ -44,6 +47,9 @@ internal static class ReportText
         var people = rollout.StartedBy.Where(name => name != WorkerUnit.ByTheCluster).ToList();
         line("By", people.Count > 0 ? string.Join("; ", people) : null);
         line("Requested", rollout.Requested is { } asked ? TimeText.Utc(asked) : null);
+        line("Reason", rollout.Reason);
+        foreach (var fix in rollout.Fixes)
+            line("Fixes", fix.ToString());
         foreach (var patch in rollout.Patches)
         {
             line("Patch", ReportWords.Patch(isDetailed ? patch : patch with { Build = null }));

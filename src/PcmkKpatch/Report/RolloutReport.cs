@@ -8,7 +8,13 @@ internal sealed record RolloutReport
     /// <summary>What was asked for, in words.</summary>
     public required string Asked { get; init; }
 
+    /// <summary>The name of the cluster; null if it is unknown.</summary>
+    public string? Cluster { get; init; }
+
     public required DateTime Written { get; init; }
+
+    /// <summary>Who has written the report.</summary>
+    public string? WrittenBy { get; init; }
 
     /// <summary>The node that wrote the report; null if its name is unknown.</summary>
     public string? LocalNode { get; init; }
@@ -33,6 +39,9 @@ internal sealed record RolloutReport
     /// <summary>The rollouts, the oldest first.</summary>
     public required IReadOnlyList<ReportedRollout> Rollouts { get; init; }
 
+    /// <summary>The requests for updates that were withdrawn or refused in that time, the oldest first.</summary>
+    public IReadOnlyList<ReportedWithdrawal> Withdrawals { get; init; } = [];
+
     /// <summary>The parts of the time that was asked for in which whole rollouts may be missing.</summary>
     public IReadOnlyList<ReportedGap> Gaps { get; init; } = [];
 
@@ -49,6 +58,24 @@ internal sealed record Overview(IReadOnlyList<ReportedRollout> Rollouts, IReadOn
 /// <param name="Patch">The same for its live patches in force, or "none".</param>
 /// <param name="IsUpToDate">False if nothing updates both, because the agent is stopped there.</param>
 internal sealed record NodeNow(string Name, bool Online, string? Kernel, string? Patch, bool IsUpToDate);
+
+/// <param name="Kind">As in "status".</param>
+/// <param name="Reason">What was given with --reason; null if nothing.</param>
+/// <param name="WithdrawnBy">A person, or a node that follows an approved file.</param>
+/// <param name="Done">The nodes that were done before.</param>
+internal sealed record ReportedWithdrawal(
+    string Kind, string RequestedBy, DateTime Requested, string? Reason, string WithdrawnBy, DateTime Withdrawn,
+    IReadOnlyList<string> Done)
+{
+    public static ReportedWithdrawal Of(EndedUpdate entry) => new(
+        entry.Kind.Word(), entry.By, entry.Requested.UtcDateTime, entry.Purpose.Length > 0 ? entry.Purpose : null,
+        entry.WithdrawnBy!, entry.Ended.UtcDateTime, entry.Done);
+
+    public override string ToString() => $"{WithdrawnBy} withdrew at {TimeText.Utc(Withdrawn)} the "
+        + $"{(Kind == UpdateKind.Undo.Word() ? "undo" : "update")}{(Reason is null ? "" : $" ({Reason})")} that "
+        + $"{RequestedBy} had requested at {TimeText.Utc(Requested)}"
+        + (Done.Count == 0 ? "" : $". It was done on {string.Join(", ", Done)}");
+}
 
 /// <summary>A time for which this node has not seen all that those nodes published.</summary>
 /// <param name="Nodes">The nodes.</param>
@@ -106,6 +133,12 @@ internal sealed record ReportedRollout
 
     /// <summary>When its update was requested; null if it is none, or if that is unknown.</summary>
     public DateTime? Requested { get; init; }
+
+    /// <summary>What was given with "update --reason"; null if nothing.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>The security advisories that its update has brought.</summary>
+    public IReadOnlyList<SecurityFix> Fixes => SecurityFix.Unite(Runs.SelectMany(run => run.Fixes));
 
     public required IReadOnlyList<RolledPatch> Patches { get; init; }
 
@@ -212,6 +245,9 @@ internal sealed record ReportedRun
 
     /// <summary>The updates that it has left out, each with its reason; null if only its node knows them.</summary>
     public IReadOnlyList<SkippedPackage>? Skipped { get; init; }
+
+    /// <summary>The security advisories that they have brought.</summary>
+    internal IReadOnlyList<SecurityFix> Fixes { get; init; } = [];
 
     /// <summary>The live patches that were active before.</summary>
     public required IReadOnlyList<string> From { get; init; }

@@ -8,12 +8,15 @@ internal sealed class ReportCommand(IHost host, IKernel kernel)
         var run = Subcommand.Word("RUN", "The id of one run (default: the last rollout)");
         var since = Subcommand.Text(
             "--since", "TIME", "All rollouts that ended since TIME: 2026-12-01, 2026-12-01T06:00 or 3d");
+        var cve = Subcommand.Text("--cve", "ID", "Only say whether each node has the fix for this CVE or advisory");
         var json = Subcommand.Json();
         var html = Subcommand.Text("--html", Subcommand.File, "Write a page for a browser; - is standard output");
         var command = new Subcommand(
-            CommandGroup.Everyday, "report", "what past rollouts did on each node", [since, json, html, run],
+            CommandGroup.Everyday, "report", "what past rollouts did on each node", [since, cve, json, html, run],
             parsed =>
             {
+                if (parsed.GetValue(cve) is { } id)
+                    return new CveCommand(services, id.Trim()).Execute(parsed.GetValue(json));
                 var command = new ReportCommand(services.Host, services.Kernel);
                 var report = command.Read(parsed.GetValue(run), parsed.GetValue(since));
                 if (report is null)
@@ -28,10 +31,11 @@ internal sealed class ReportCommand(IHost host, IKernel kernel)
             })
         {
             Description = "Shows what rollouts did on every node: patches, CVEs, times, moved resources and failures. "
-                + "Exit code 1 means that there is no record of that rollout.",
+                + "Exit code 1 means that there is no record of that rollout. With --cve, exit code 2 means that it "
+                + "is open on a node, and 1 that this is unknown.",
             Example = "pcmk-kpatch report --since 30d --html /root/patches.html",
         };
-        return command.Alone(since, run).Alone(json, html);
+        return command.Alone(since, run).Alone(json, html).Alone(cve, since, run, html);
     }
 
     // Returns null after it has printed why there is no report.
