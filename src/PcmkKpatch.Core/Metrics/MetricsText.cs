@@ -336,6 +336,9 @@ public sealed record ClusterMetricsView(
     /// <summary>The requested update, or null.</summary>
     public UpdateRequest? Update { get; init; }
 
+    /// <inheritdoc cref="Situation.Behind"/>
+    public IReadOnlyList<string> Behind { get; init; } = [];
+
     /// <summary>The newest <see cref="NodeHistory.LastUpdate"/> of all nodes, or null.</summary>
     public DateTimeOffset? LastUpdate { get; init; }
 }

@@ -18,6 +18,12 @@ internal static class UpdateMetrics
             "When a node last ended an update that was not taken back, in seconds since 1970.",
             cluster.LastUpdate);
         text.Gauge(
+            "node_behind",
+            "Whether a node lacks versions of the last finished update.",
+            from node in cluster.View.Nodes
+            where node.IsMember
+            select Sample.Of(cluster.Behind.Contains(node.Name), ("node", node.Name)));
+        text.Gauge(
             "node_security_updates",
             "The security advisories that a node has not installed, by their severity.",
             from node in cluster.View.Nodes

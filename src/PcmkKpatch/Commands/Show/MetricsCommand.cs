@@ -80,7 +80,7 @@ internal sealed class MetricsCommand(IKernel kernel, IHost host)
         var isInStandby = query.InOurStandby.Contains(query.View.LocalNode);
         var holds = query.Holds.Select(stored => stored.Hold).ToList();
         return new(query.View, query.Token, query.TokenIsOld, isInStandby, holds)
-        { Update = query.Update, LastUpdate = query.LastUpdate };
+        { Update = query.Update, LastUpdate = query.LastUpdate, Behind = query.Behind };
     }
 
     private Fact<PatchState?> PatchStateOf(Fact<KernelView> running, Fact<Policy?> wanted)

@@ -107,6 +107,24 @@ groups:
           summary: "The kernel of {{ $labels.node }} gets no more live patches, or probably does not."
           description: "See why, and which kernel to install: run pcmk-kpatch status."
 
+      - alert: PcmkKpatchCriticalUpdate
+        expr: max by (cluster, job, node) (pcmk_kpatch_node_security_updates{severity="critical"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.node }} lacks a critical update."
+          description: "See which: run pcmk-kpatch update --security."
+
+      - alert: PcmkKpatchNodeBehind
+        expr: max by (cluster, job, node) (pcmk_kpatch_node_behind) == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.node }} lacks versions of the last update."
+          description: "When it is in service, run pcmk-kpatch update --catch-up."
+
       - alert: PcmkKpatchEndOfLifeNear
         expr: max by (cluster, job, kind, name) (pcmk_kpatch_end_of_life_timestamp_seconds) - time() < 30 * 86400
         for: 1h
