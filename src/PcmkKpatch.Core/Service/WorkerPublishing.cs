@@ -95,9 +95,10 @@ internal sealed class WorkerPublishing(NodePorts ports, WorkerPorts worker)
             return;
         if (step.MayPublishAll)
             Try(() => _unpublished = PublishAllIfIdle(state) ? null : step);
-        // Other nodes wait for it.
+        // Other nodes wait for it. But a node that has only just joined must not delay the services that return to it.
+        var mayWait = step.Run is { Phase: Phase.Confirm } && !state.ActionRequired;
         if (isInRun)
-            _publisher.Publish(state, onlyIf: _publisher.HasJoined);
+            _publisher.Publish(state, onlyIf: () => _publisher.HasJoined() && (!mayWait || _publisher.IsIdle()));
     }
 
     // The result of a run is lost if attrd fails or the worker is killed. The agent cannot make up for that while it is

@@ -13,6 +13,13 @@ internal sealed class ReportSaysEnough(World world) : Law(world)
     public override void Loading(SimNode node, PatchModule module) =>
         _loaded[node] = (node.BootId, new(module.Release, module.Name));
 
+    // The kernel has refused it. If it has that patch later, an administrator has loaded it.
+    public override void Journalled(SimNode node, Run run)
+    {
+        if (run is { Phase: Phase.Unstandby, Patch: { } patch } && node.Kernel.View().Patch(patch.Name) is null)
+            _loaded.Remove(node);
+    }
+
     // A run only boots its packages if they are complete.
     public override void Rebooting(SimNode node)
     {
