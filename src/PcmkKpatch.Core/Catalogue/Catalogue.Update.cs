@@ -108,6 +108,12 @@ public static partial class Catalogue
         "{node} stays out of the cluster, because its update is incomplete: {reason}",
         "fix that cause, and repeat the update. On {node}: pcmk-kpatch update --repair");
 
+    public static readonly IssueKind UpdateJournalLost = new(
+        "update.journal-lost",
+        "this node stays out of the cluster, because the journal of its update is lost, and that may be incomplete",
+        "check the packages with \"dnf check\", and repair them. Then let the node join")
+    { Command = "rm /var/lib/pcmk-kpatch/updating && pcs cluster start" };
+
     public static readonly IssueKind UpdateNotJoined = new(
         "update.not-joined",
         "{node} cannot join the cluster after this: {reason}",

@@ -134,8 +134,8 @@ public sealed class RolloutWorker(NodePorts ports, Func<Moment> clock)
     {
         if (ports.Software.IsBlocked())
         {
-            throw new ToolFailedException("an update", null, "its journal is lost, and it may be incomplete. Check the "
-                + "packages with dnf check. Then: rm /var/lib/pcmk-kpatch/updating && pcs cluster start");
+            var lost = Catalogue.UpdateJournalLost.With();
+            throw new ToolFailedException("the update", null, RequiredAction.Of(lost).ToString()) { Issue = lost };
         }
 
         // Without a run in the journal, the cluster should have nothing of ours. If it does, the journal was lost.

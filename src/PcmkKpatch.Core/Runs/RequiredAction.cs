@@ -14,7 +14,8 @@ public sealed record RequiredAction(string Why, string? WhatToDo = null, string?
 
     /// <param name="issue">The issue.</param>
     /// <param name="head">What comes before its words.</param>
-    public static RequiredAction Of(Issue issue, string head = "") => new($"{head}{issue}", issue.Remedy, issue.Id);
+    public static RequiredAction Of(Issue issue, string head = "") =>
+        new($"{head}{issue}", issue.Command is null ? issue.Remedy : $"{issue.Remedy}: {issue.Command}", issue.Id);
 
     /// <summary>Both in one text: for a log line, a notice or an attribute.</summary>
     public override string ToString() => WhatToDo is null ? Why : $"{Why}{Separator}{WhatToDo}";

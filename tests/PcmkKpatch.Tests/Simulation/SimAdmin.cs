@@ -7,6 +7,8 @@ internal sealed class SimAdmin(World world)
 {
     private int _rehearsals, _mounts;
 
+    private readonly HashSet<SimNode> _advisedStandby = [];
+
     public World World => world;
 
     public SimUpdates Updates { get; } = new(world);
@@ -136,6 +138,7 @@ internal sealed class SimAdmin(World world)
         Rehearsal = c.Rehearsal,
         Histories = c.Histories,
         Resumed = c.Resumed,
+        Log = c.Log,
     });
 
     /// <summary>
@@ -242,7 +245,7 @@ internal sealed class SimAdmin(World world)
             if (plan.Cancels is not null)
                 CancelRehearsal();
             if (plan.Refusal is null)
-                new Halts(ports.Halts).Resume(token, partition.Cib.Quarantines);
+                new Halts(ports.Halts).Resume(token, partition.Cib.Quarantines.Select(one => one.Id));
             ChangeToken(partition, plan.Next);
         }
     }
@@ -252,6 +255,13 @@ internal sealed class SimAdmin(World world)
 
     /// <summary>The same without checking the power: perhaps only the cluster software was stopped there.</summary>
     public void ReleaseUnchecked() => Release(_ => true);
+
+    /// <summary>He only ends this standby when the node is no longer parked.</summary>
+    public void StandbyAsAdvised(SimNode node)
+    {
+        _advisedStandby.Add(node);
+        StandbyOn(node);
+    }
 
     /// <summary>Removes what the world has planted on the node, and his own standby. He types no command.</summary>
     public void FixCauses(SimNode node)
@@ -264,7 +274,8 @@ internal sealed class SimAdmin(World world)
         // Only a reset ends the task that holds up the transition.
         if (node is { Disk.Journal: null or { Phase: Phase.Acquire }, Kernel.InTransition: true })
             node.PowerOff("the administrator reboots it");
-        if (node.Partition?.Cib.Configuration.Standby.GetValueOrDefault(node.Name) == "on")
+        if (node.Partition?.Cib.Configuration.Standby.GetValueOrDefault(node.Name) == "on"
+            && !(_advisedStandby.Contains(node) && node.Disk.Journal?.Phase == Phase.Parked))
             StandbyOff(node);
         TransientStandbyOff(node);
     }

@@ -35,6 +35,9 @@ internal static class SimStatus
             Wanted = node.Wanted,
             Rehearsal = cib.ParsedRequest,
             Update = cib.ParsedUpdate,
+            Log = cib.Configuration.Log,
+            Standings = node.Partition.Members.ToDictionary(
+                member => member.Name, member => member.Packages.ReadStanding(cib.Configuration.Log.Baseline)),
             Histories = [.. cib.Configuration.Histories.Values.Select(history => world.Blur.Of(history.Parsed))],
             InOurStandby = [.. cib.Stored.InOurStandby],
             Quarantines = [.. cib.Quarantines],
@@ -98,6 +101,7 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
         Step.RehearseAgain => RehearseAgain(here),
         Step.Resume => Resume(here),
         Step.Abort abort => Admin.TryAbort(world[abort.Node]),
+        Step.Update { Kind: UpdateKind.CatchUp } => Admin.Updates.CatchUp(),
         Step.Update update => update.Kind == UpdateKind.Undo ? Undo(seen) : RequestAgain(seen),
         Step.Cancel => seen.Update is null ? "no update is requested" : Do(Admin.Updates.Cancel),
         Step.Repair repair => Admin.Updates.Repair(world[repair.Node]),
@@ -107,7 +111,7 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
         Step.BootFormerKernel boot => BootFormerKernel(world[boot.Node]),
         Step.Reboot reboot => Do(() => Reboot(reboot.IsHere ? here : world[reboot.Node])),
         Step.Start start => Do(() => Start(world[start.Node])),
-        Step.Standby standby => Do(() => Admin.StandbyOn(world[standby.Node])),
+        Step.Standby standby => Do(() => Admin.StandbyAsAdvised(world[standby.Node])),
         Step.Unstandby standby => Do(() => Admin.StandbyOff(world[standby.Node])),
         // Fencing works, so he only has to wait for it.
         Step.ConfirmOff => null,
@@ -130,6 +134,8 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
             return seen.Update is { IsUndo: true } ? Undo(seen) : RequestAgain(seen);
         if (kind == Catalogue.UpdateIncomplete)
             return Admin.Updates.Repair(node);
+        if (kind == Catalogue.UpdateJournalLost)
+            return Do(() => Admin.Updates.RepairByHand(node));
         if (kind == Catalogue.TokenUpdate)
             return Do(() => Follow(node, sentBy: here));
         if (kind == Catalogue.ClusterMemberOffline || kind == Catalogue.ClusterIsolated)

@@ -92,6 +92,29 @@ public sealed class FollowedAdviceTests
     public void advice_that_does_not_help_is_caught() => Caught(new Step.Look("wait"), "does not end whole");
 
     [Test]
+    public void a_node_that_has_lost_the_journal_of_its_update_is_told_how_to_return()
+    {
+        var story = UpdateTests.Requested();
+        story.A.Packages.NextOutcome = TransactionOutcome.Killed;
+        story.UntilEnded().A.Disk.LoseJournal(damaged: false);
+        story.World.Run(TimeSpan.FromMinutes(2));
+
+        AdviceIsEnough.Require(story.World, story.A);
+    }
+
+    [Test]
+    public void a_parked_node_without_the_update_is_not_sent_to_the_undo_again_and_again()
+    {
+        var story = UpdateTests.Requested(new() { Policy = Timing.Policy with { HealthCheck = "/healthy" } });
+        story.UntilPhase(story.A, Phase.Drain).A.PowerOff("a power cut");
+        story.A.HealthCheckFailure = "exit code 1";
+        Assert.That(story.UntilEnded().Token.State, Is.EqualTo(TokenState.Parked));
+        story.A.HealthCheckFailure = null;
+
+        AdviceIsEnough.Require(story.World, story.B);
+    }
+
+    [Test]
     public void an_older_kernel_after_a_patch_is_caught() =>
         Caught(new Step.BootFormerKernel("nodea"), "no new kernel");
 

@@ -45,9 +45,9 @@ public sealed partial class Adviser
     {
         if (view is null || !ClusterChecks.CheckForUndo(view, () => votes).Any())
             return [undo];
-        var byHand = new Step.Look("when it is back, \"status\" shows the undo. If it stays away, no node can leave for "
-            + "that, so go back by hand: find the number of the update in \"dnf history\", and give it to \"dnf history "
-            + "undo\". See \"Take it back by hand\" in /usr/share/pcmk-kpatch/docs/update.md");
+        var byHand = new Step.Look("when it is back, \"status\" shows the undo. If it stays away, no node can leave "
+            + "for that, so go back by hand: find the number of the update in \"dnf history\", and give it to "
+            + $"\"dnf history undo\". See \"Take it back by hand\" in {Manual}/update.md");
         return ListStepsToComplete(view).ConvertAll(step => step is Step.Start ? step with { Instead = byHand } : step);
     }
 
@@ -122,9 +122,14 @@ public sealed partial class Adviser
         if (outage is null && issue != Catalogue.ClusterOutage.Id)
         {
             // Any other issue of a parked node keeps it from its undo.
+            var steps = ListStepsForParked(token, _seen.Update?.Kind, View, _seen.Votes);
+            // An undo has found nothing to take back there.
+            var isTried = _seen.Log.Last is { Kind: UpdateKind.Undo } undo && undo.Ended >= token.Time
+                && undo.Done.Contains(node);
+            if (isTried && steps is [Step.Update { Instead: Step.Reboot reboot }])
+                steps = [reboot with { Words = $"it does not have the update, so reboot {node}" }];
             return AboutUndo(token, issue is null ? null : NodeState.Parse(own?.Why ?? holder.State))
-                ?? new(
-                    $"{node} is parked: {token.Reason}", ListStepsForParked(token, _seen.Update?.Kind, View, _seen.Votes));
+                ?? new($"{node} is parked: {token.Reason}", steps);
         }
 
         var services = outage is null ? "" : $": {string.Join(", ", outage.Services)}";
@@ -197,24 +202,38 @@ public sealed partial class Adviser
 
     // The vendor's next patch may take weeks. So after "resume", this is only a fact.
     private Advice? AboutQuarantine() => _seen.Quarantines is [var first, ..]
-        ? new($"{first.ToIssue().Why}, so that patch is quarantined", FindStepForQuarantine())
+        ? new($"{first.ToIssue().Why}, so that patch is quarantined{DescribeCarriers(first)}", FindStepForQuarantine())
         {
             IsOptional = _seen.AreQuarantinesAcknowledged,
             Quarantine = first,
         }
         : null;
 
+    // Only a reboot takes it out of a kernel.
+    private string DescribeCarriers(Quarantine bad)
+    {
+        var reports = _seen.Reports;
+        var nodes = View.Nodes.Select(node => node.Name)
+            .Where(node => reports.Of(node)?.Has.Patches.Contains(bad.Patch) == true).ToList();
+        return nodes.Count == 0 ? "" : $". It is in force on {string.Join(", ", nodes)} until the next reboot";
+    }
+
     private Step FindStepForQuarantine()
     {
         var members = View.Nodes.Where(node => node.IsMember).ToList();
         var lacking = members.Count(node => !_seen.Quarantines.All(bad => HasSuccessor(node, bad)));
+        // The versions that you have taken back must stay bad.
+        var clear = new Step.ClearQuarantine
+        {
+            Patches = _seen.Log.TakenBack.Count == 0 ? [] : [.. _seen.Quarantines.Select(bad => bad.Patch).Distinct()],
+        };
         if (lacking == 0)
-            return new Step.ClearQuarantine();
+            return clear;
         if (lacking < members.Count
             || (_seen.InstalledPatch is { } patch && _seen.Quarantines.All(bad => IsNewer(patch, bad))))
         {
             const string Words = "a newer patch is installed. When all nodes have it in force, end the quarantine";
-            return new Step.ClearQuarantine { Words = Words };
+            return clear with { Words = Words };
         }
 
         const string Inspect = "whether this one was the cause, and what to do if not: pcmk-kpatch quarantine";

@@ -19,7 +19,7 @@ internal static class Reminder
         NodeAttributes.PublishPrivately(AttributeNames.Lacks, text);
         if (issue is null)
             return;
-        var why = new RequiredAction(issue.ToString(), $"{issue.Remedy}: {issue.Command}").ToString();
+        var why = RequiredAction.Of(issue).ToString();
         var notice = new Notice(Event.ActionRequired, ports.Host.NameOfNode(), why) { RememberedAs = "lacks-patch" };
         SelfCheckCommand.Announce(notice, policy);
     }
