@@ -21,6 +21,9 @@ internal sealed class SimUpdates(World world)
     public IEnumerable<SimNode> LeftOutOf(string id) =>
         world.Nodes.Where(node => _placed.GetValueOrDefault(id)?.Nodes.Contains(node.Name) == false);
 
+    /// <summary>The requests that you have withdrawn, or that a node has finished.</summary>
+    public HashSet<string> Ended { get; } = [];
+
     public string UndoneBy(string id) => _placed[id].Undoes;
 
     /// <summary>The repositories get a newer kernel with its live patch, and no other patch is due.</summary>
@@ -66,6 +69,15 @@ internal sealed class SimUpdates(World world)
             Undo();
         else if (tries > 1)
             world.After(TimeSpan.FromSeconds(7), () => UndoIfPossible(tries - 1));
+    }
+
+    /// <summary>pcmk-kpatch update --catch-up --yes. Returns why it refuses, or null.</summary>
+    public string? CatchUp()
+    {
+        var baseline = Largest?.Members[0].Packages.FindBaseline(Largest.Cib.Configuration.Log.Baseline);
+        if (baseline is not null)
+            Place(baseline.Kernel, UpdateKind.CatchUp);
+        return baseline is null ? "there is no baseline" : null;
     }
 
     /// <summary>All nodes have just noted that they are ready.</summary>
@@ -133,7 +145,14 @@ internal sealed class SimUpdates(World world)
         if (request is not null)
             _placed[request.Id] = request;
         LeftOut.Clear();
-        if (Largest is { } partition)
-            world.Cluster.Write(partition, cib => cib.Configuration = cib.Configuration with { Update = request });
+        if (Largest is not { } partition)
+            return;
+        var (earlier, here) = (partition.Cib.ParsedUpdate, partition.Members.Find(node => node.Joined));
+        world.Cluster.Write(partition, cib => cib.Configuration = cib.Configuration with { Update = request });
+        if (earlier is null || earlier.Id == request?.Id || here is null || !partition.QuorumByCib)
+            return;
+        var memory = new UpdateMemory(new SimPorts(world, here) { IsReliable = true }.All, () => world.MomentOn(here));
+        if (Attempt.Run(() => memory.NoteEnd(earlier, "anna")) is null)
+            Ended.Add(earlier.Id);
     }
 }

@@ -111,7 +111,23 @@ internal sealed class WrittenFormatTests
             [new SecurityUpdates(1, 2, 3, 4, 5) { Unlisted = ["a+", "b"] }.ToAttribute()],
         [$"files/packages-{PreparedUpdate.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PreparedUpdate),
         ["files/approved-1"] = WriteApproval,
-        ["cluster/update-2"] = WriteUpdates,
+        ["cluster/update-3"] = WriteUpdates,
+        // The file "update-log" has this format, too.
+        ["cluster/update-log-1"] = WriteLog,
+        ["cluster/kpatch-inventory-1"] = () =>
+        [
+            new Inventory(new Dictionary<InstalledPackage, DateTimeOffset> { [new("a++", "1:2-1", "noarch")] = s_now })
+            {
+                PatchCves = new Dictionary<string, IReadOnlyList<string>> { ["kpatch_1"] = ["CVE-2024-1086"] },
+            }.Text,
+        ],
+        ["cluster/kpatch-standing-1"] = () =>
+        [
+            new NodeStanding { Baseline = "u1", Behind = 2, LeftOpen = [("CVE-2024-1086", "a+")] }.Text,
+            new NodeStanding { Crashes = new(s_now, s_now, ["kpatch_1"]) }.Text,
+        ],
+        // The file "crashes" has such a line for each.
+        ["files/boot-1"] = () => [new BootNote(Boot, s_now, [("kpatch_1", "abcdef")]).Text],
         ["cluster/kpatch-update-1"] = () =>
         [
             UpdateList.Text(new("u1")
@@ -236,7 +252,19 @@ internal sealed class WrittenFormatTests
         var approved = request with { Kind = UpdateKind.Approved, Digest = "0123456789abcdef" };
         var undo = request with { Kind = UpdateKind.Undo, Undoes = "u0", Packages = ["a+"], Failure = new("n1", "r1") };
         UpdateRequest[] all = [request, half, half.WithRefusal("n2", Odd), approved, undo with { At = s_now }];
-        return [.. Words<UpdateKind>(), .. all.Select(one => one.Text)];
+        var chosen = request with { Packages = ["a*"], Advisories = ["RHSA-1:2"], Cves = ["CVE-1"], Purpose = Odd };
+        return [.. Words<UpdateKind>(), .. all.Append(chosen).Select(one => one.Text)];
+    }
+
+    private static IEnumerable<string> WriteLog()
+    {
+        var first = new EndedUpdate("u1", 1) { By = Odd, Purpose = Odd, Requested = s_now, Ended = s_now };
+        var undo = first with { Id = "u2", Number = 2, Kind = UpdateKind.Undo, Undoes = "u1", WithdrawnBy = "n1" };
+        return [new UpdateLog(
+        [
+            first with { Done = ["n1", "n2"], Baseline = "u1", Behind = ["n3"] },
+            undo with { FormerBaseline = "u1", Baseline = "u2", TakenBack = [new("a++", "1:2-1", "noarch")] },
+        ]).Text];
     }
 
     // Nodes compare the digest, and it names the folder of the copy, which has a file for each mark.
@@ -265,6 +293,7 @@ internal sealed class WrittenFormatTests
             CibAdmin.TokenId,
             CibAdmin.RehearsalId,
             CibUpdates.Id,
+            CibAdmin.LogId,
             Candidates.ExpeditedId,
             CibAdmin.HoldName,
             CibAdmin.QuarantinePrefix,

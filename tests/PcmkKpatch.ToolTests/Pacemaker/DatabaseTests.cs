@@ -122,7 +122,7 @@ internal sealed class DatabaseTests
             using var forecast = new PacemakerForecast();
             var ports = new NodePorts(
                 null!, null!, null!, forecast, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
-                new Trials(), null!, null!, null!, null!, null!, null!, null!, new ReportExchange());
+                new Trials(), null!, null!, null!, null!, null!, null!, null!, new ReportExchange(), null!);
             var preflight = new Preflight(ports, Parameters.Defaults, node, ThisHost.Now())
             {
                 Cluster = PacemakerCluster.View(forecast.Mon(), node, quorumByMembership: true, isDcIdle: true),

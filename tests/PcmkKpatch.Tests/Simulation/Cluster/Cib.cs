@@ -53,6 +53,9 @@ internal sealed record CibConfiguration
     /// <summary>The requested update, or null.</summary>
     public UpdateRequest? Update { get; init; }
 
+    /// <summary>How the last updates have ended.</summary>
+    public UpdateLog Log { get; init; } = UpdateLog.Empty;
+
     /// <summary>The runs that "resume" has named.</summary>
     public IReadOnlyList<string> Resumed { get; init; } = [];
 

@@ -37,6 +37,14 @@ internal sealed partial class SimCluster
         return true;
     }
 
+    /// <summary>The log goes through its text, too.</summary>
+    public void Share(SimNode node, UpdateLog log)
+    {
+        BeginWrite(node, "cibadmin");
+        WriteOn(node, cib => cib.Configuration = cib.Configuration with { Log = UpdateLog.Parse(log.Text) });
+        BumpCibVersion(node);
+    }
+
     /// <summary>The node forgets a crash of its own.</summary>
     public void Clear(SimNode node, Quarantine crash)
     {

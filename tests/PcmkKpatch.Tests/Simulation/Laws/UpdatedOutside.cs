@@ -56,6 +56,8 @@ internal sealed class UpdatedOutside(World world) : Law(world)
         var isWithdrawn = to is null && from is { Kind: UpdateKind.Approved } and ({ IsRefused: true } or { Done: [] });
         // And any other one, when you have named such a file.
         isWithdrawn |= to is null && from is { Kind: UpdateKind.All, Digest: "" } && node.Wanted?.Approved is not null;
+        // And one that has ended, after an old configuration has brought it back.
+        isWithdrawn |= to is null && World.Admin.Updates.Ended.Contains(from.Id);
         if (isWithdrawn || to?.Done.Contains(node.Name) == false
             || (!from.AsksForHook && node.Packages.Prepared[from.Id].Changes.Count == 0))
             return;

@@ -8,6 +8,7 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
     // Counts starts and stops, so that the monitor of an earlier start ends.
     private int _life;
     private TimeSpan _startedAt;
+    private (object?, UpdateLog?) _checked;
 
     /// <summary>A planted mistake: the agent takes a probe for a monitor.</summary>
     public bool MissesProbes { get; set; }
@@ -53,6 +54,8 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
     TimeSpan IAgentNode.TimeSinceStart => world.Now - _startedAt;
 
     TimeSpan IAgentNode.TimeSinceSelfCheck => world.Now - node.Runtime.SelfCheckedAt ?? TimeSpan.MaxValue;
+
+    bool IAgentNode.HasNewsForSelfCheck => _checked != ReadWhatToCheck();
 
     private AgentCycle Cycle => field ??= new(this, _ports, _ports, world.Options.Times);
 
@@ -147,7 +150,7 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
 
     void IAgentNode.StartSelfCheck()
     {
-        node.Runtime.SelfCheckedAt = world.Now;
+        (node.Runtime.SelfCheckedAt, _checked) = (world.Now, ReadWhatToCheck());
         RequireSystemd();
         node.After(Timing.Tick, node.Worker.CheckNode);
     }
@@ -189,6 +192,9 @@ internal sealed class SimAgent(World world, SimNode node) : IAgentNode
         Degraded = Cycle.Monitor(node.Wanted = world.Policy, isProbe);
         WasDegraded |= Degraded is not null;
     }
+
+    private (object?, UpdateLog?) ReadWhatToCheck() =>
+        (node.CibSeenOnDisk?.Configuration.Quarantines, node.CibSeenOnDisk?.Configuration.Log);
 
     private void RequireSystemd()
     {

@@ -8,7 +8,7 @@ internal sealed class SimDisk
     // The files that keep kpatch.service from starting, as our drop-in names them.
     private static readonly string[] s_preventing =
     [
-        .. File.ReadLines(Sources.Path("rpm/dist/usr/lib/systemd/system/kpatch.service.d/pcmk-kpatch.conf"))
+        .. File.ReadLines(Sources.Path("rpm/dist/usr/lib/systemd/system/kpatch.service.d/pcmk-kpatch.conf.in"))
             .Where(line => line.StartsWith("ConditionPathExists=!/var/lib/pcmk-kpatch/", StringComparison.Ordinal))
             .Select(line => Path.GetFileName(line)),
     ];

@@ -52,6 +52,11 @@ internal sealed class SimPackages(World world, SimNode node)
     /// <summary>The private attribute with all that it has prepared.</summary>
     public PreparedUpdate? Record { get; set; }
 
+    /// <summary>The copy on its disk.</summary>
+    public UpdateLog Log { get; set; } = UpdateLog.Empty;
+
+    public Dictionary<string, Approval> Baselines { get; } = [];
+
     public bool HasFolder { get; set; }
 
     /// <summary>The files in that folder.</summary>
@@ -197,13 +202,30 @@ internal sealed class SimPackages(World world, SimNode node)
     private InstalledPackage? Find(string name) => Installed.FirstOrDefault(package => package.Name == name);
 
     /// <summary>What this node knows about that update.</summary>
-    public PastUpdate ReadPast(string id)
+    public PastUpdate ReadPast(string id) =>
+        new(PastUpdate.FindRecords(id, Log, ReadRecords), PastUpdate.TakesPatchBack(world.Policy));
+
+    public IReadOnlyDictionary<string, PreparedUpdate> ReadRecords(string id)
     {
         var records = Copies.Where(copy => copy.Key.Id == id).ToDictionary(copy => copy.Key.Node, copy => copy.Value);
-        if (Prepared.TryGetValue(id, out var own))
+        if (Prepared.GetValueOrDefault(id) is { Problem: null } own)
             records[node.Name] = own;
-        return new(records, PastUpdate.TakesPatchBack(world.Policy));
+        return records;
     }
+
+    /// <summary>Its own copy, or that of another member.</summary>
+    public Approval? FindBaseline(string? id) => (node.Partition?.Members ?? []).Prepend(node)
+        .Select(member => member.Packages.Baselines.GetValueOrDefault(id ?? "")).FirstOrDefault(one => one is not null);
+
+    /// <summary>What its next self-check publishes.</summary>
+    public NodeStanding ReadStanding(string? id) => FindBaseline(id) is { } baseline
+        ? new()
+        {
+            Baseline = id,
+            Behind = baseline.FindBehind(Installed).Count(one => !Excluded.Contains(one.Name))
+                + (baseline.ChooseKernel(node.Kernel.Running) == node.Kernel.Running ? 0 : 1),
+        }
+        : new();
 
     private IReadOnlyList<PackageChange> ListWayBack(UpdateRequest undo) =>
         ReadPast(undo.Undoes).Choose(node.Name, undo.Packages, [.. Installed]).Wanted;
@@ -211,6 +233,7 @@ internal sealed class SimPackages(World world, SimNode node)
     private string ChooseKernel(UpdateRequest request) => request switch
     {
         { IsUndo: true } => ReadPast(request.Undoes).ChooseKernel(node.Name, request.Packages, node.Kernel.Running),
+        { Kind: UpdateKind.CatchUp } => FindBaseline(Log.Baseline)!.ChooseKernel(node.Kernel.Running),
         { Kernel: "" } => node.Kernel.Running,
         _ => request.Kernel,
     };
@@ -221,14 +244,16 @@ internal sealed class SimPackages(World world, SimNode node)
             return [.. ListWayBack(request).Select(back => back.New).OfType<InstalledPackage>()];
         var newer = Offered.Where(offer => Find(offer.Key) is { } old
             && string.CompareOrdinal(offer.Value, old.Version) > 0);
-        var approved = node.Candidates.Kept.Find(kept => kept.Id == request.Digest)?.Approval;
+        var approved = request.Kind == UpdateKind.CatchUp
+            ? FindBaseline(Log.Baseline)
+            : node.Candidates.Kept.Find(kept => kept.Id == request.Digest)?.Approval;
         List<InstalledPackage> files =
             [.. approved?.FindBehind(Installed) ?? newer.Select(offer => Package(offer.Key, offer.Value))];
-        if (request.Kernel != node.Kernel.Running)
+        if (ChooseKernel(request) != node.Kernel.Running)
             files.Add(Package("kernel", request.Kernel));
         if (OfferedPatch is { } patch)
             files.Add(PackageOf(patch));
-        return files.FindAll(file => !Excluded.Contains(file.Name));
+        return files.FindAll(file => !Excluded.Contains(file.Name) && !Log.TakenBack.Contains(file));
     }
 
     private void Download(UpdateRequest request)

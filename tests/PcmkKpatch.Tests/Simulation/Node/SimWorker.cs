@@ -115,6 +115,10 @@ internal sealed class SimWorker(World world, SimNode node) : IWorkerProcess, INo
             if (hasQuarantines && Probation.Of(Ports, () => Now).ApplyQuarantines(Ports.Holds) is null
                 && world.Now == began)
                 world.Laws.SelfChecked(node);
+            if (node.Packages.Log.Entries.Count + node.Partition?.Cib.Configuration.Log.Entries.Count > 0
+                && new UpdateMemory(Ports, () => Now).Refresh().Baseline is { } id
+                && node.Packages.FindBaseline(id) is { } baseline)
+                node.Packages.Baselines[id] = baseline;
             var kernel = node.Kernel.View();
             if (node.Wanted is { Persist: Persist.Auto } policy
                 && kernel.Patches.Any(patch => !node.Disk.Copies.ContainsKey(patch.BuildId!)))

@@ -28,7 +28,7 @@ internal sealed partial class SimPorts(World world, SimNode node)
 
     public NodePorts All => new(
         this, this, this, this, this, this, this, this, this, this,
-        this, this, this, this, this, this, this, this, this, this, this, this, this);
+        this, this, this, this, this, this, this, this, this, this, this, this, this, this);
 
     public static NodePorts Of(World world, SimNode node) => new SimPorts(world, node).All;
 
@@ -105,7 +105,10 @@ internal sealed partial class SimPorts(World world, SimNode node)
     HoldsView IHoldStore.ReadAll() => Call("Holds.Read", () =>
     {
         var cib = world.Cluster.CibOf(node);
-        return new HoldsView([.. cib.Configuration.Holds.Values.Select(Hold.Parse)], [.. cib.Quarantines]);
+        return new HoldsView([.. cib.Configuration.Holds.Values.Select(Hold.Parse)], [.. cib.Quarantines])
+        {
+            OfVersions = cib.Configuration.Log.TakenBack,
+        };
     });
 
     FencingView IImpactForecast.Fencing(string name) =>
