@@ -7,8 +7,8 @@ from nodelab.driven import Driven
 from rollout import Rollout
 
 # These start first, so that no long file runs alone at the end.
-LONGEST = ("test_data.py", "test_campaign.py", "test_upgrade.py", "test_rollout.py", "test_one_node_only.py", "test_postgresql.py", "test_approved.py",
-           "test_undo.py", "test_to_do.py", "test_playbook.py", "test_programs.py", "test_documents.py", "test_getting_started.py",
+LONGEST = ("test_memory.py", "test_data.py", "test_campaign.py", "test_upgrade.py", "test_rollout.py", "test_one_node_only.py", "test_postgresql.py",
+           "test_approved.py", "test_undo.py", "test_to_do.py", "test_playbook.py", "test_programs.py", "test_documents.py", "test_getting_started.py",
            "test_bad_change_two_nodes.py", "test_mixed.py", "test_defaults.py", "test_hook.py", "test_health.py", "test_metrics.py", "test_runbooks.py",
            "test_dnf_update.py", "test_bad_change.py", "test_update.py", "test_update_two_nodes.py", "test_worker.py", "test_kernel.py")
 
