@@ -15,7 +15,7 @@ from packages import family_of
 
 PACKAGES, ADVISORIES = 20_000, 10_000
 # Each library has several versions. A node has some of the libraries, and a few of these are one version behind.
-PREFIX, VERSIONS, INSTALLED, BEHIND = "library-of-", 5, 1000, 150
+PREFIX, VERSIONS, INSTALLED, BEHIND = "library-of-", 5, 2000, 150
 # The first kernel of each minor release. The node runs one of 9.3, so nearly half of all kernels are newer.
 MINOR_RELEASES, KERNELS_IN_EACH = (70, 162, 284, 362, 427, 503), 35
 # Every third kernel gets live patches.
