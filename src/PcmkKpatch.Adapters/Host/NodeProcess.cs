@@ -126,6 +126,9 @@ internal sealed class ClusterProcesses(IReadOnlyList<ManagedItem> items)
 internal static class ThisProcess
 {
     /// <summary>The package was upgraded or removed since it started.</summary>
-    public static bool IsReplaced =>
-        new FileInfo("/proc/self/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
+    public static bool IsReplaced => HasDeletedProgram("self");
+
+    /// <summary>The same for the process with that id. False if there is none.</summary>
+    public static bool HasDeletedProgram(string process) =>
+        new FileInfo($"/proc/{process}/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
 }

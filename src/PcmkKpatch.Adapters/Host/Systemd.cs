@@ -260,6 +260,14 @@ internal static class WorkerUnit
             throw Tool.Failed("systemctl", arguments, answer);
     }
 
+    /// <summary>Has the installed program continue, if the worker is from before an upgrade.</summary>
+    public static void RestartIfReplaced()
+    {
+        var process = Tool.Run("systemctl", ["show", Name, "--property=MainPID", "--value"], s_deadline).Trim();
+        if (ThisProcess.HasDeletedProgram(process))
+            _ = Tool.Run("systemctl", ["try-restart", "--no-block", Name], s_deadline);
+    }
+
     /// <summary>
     /// Notes that the agent is stopped. A worker that has passed the gate finishes its run, because its own standby
     /// stops the agent. Others end.

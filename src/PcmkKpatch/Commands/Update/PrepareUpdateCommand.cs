@@ -32,6 +32,9 @@ internal static class PrepareUpdateCommand
         // If this is killed, it is not started again and again.
         var prepared = new PreparedUpdate(request.Id);
         folder.Write(prepared with { Problem = $"the download broke off: journalctl -u {Updater.PreparationUnit}" });
+        // On a parked node, the worker may have waited since before an upgrade, and could not read this record.
+        if (Attempt.Run(WorkerUnit.RestartIfReplaced) is { } notRestarted)
+            Terminal.Warn(notRestarted);
         var approved = request.Kind == UpdateKind.CatchUp && StoredMemory.ReadLog().Baseline is { } baseline
             ? new StoredMemory(services.Host).ReadBaseline(baseline)
             : new Candidates().ReadKept().FirstOrDefault(kept => kept.Id == request.Digest)?.Approval;
