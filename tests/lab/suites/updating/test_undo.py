@@ -79,7 +79,7 @@ def test_a_script_sees_how_far_behind_the_cluster_is(two):
 
 def test_an_update_waits_for_its_time_and_a_live_patch_does_not(two):
     lab, rollout = two.lab, two.rollout
-    lab.on(1, "systemctl disable --now bad-change")
+    lab.on(1, "systemctl disable --now bad-change && pcmk-kpatch quarantine --clear")
     two.define(soak="1s", order="node1,node2")
     two.offer(glibc=2)
     preview = two.ask("--at", "3d")
