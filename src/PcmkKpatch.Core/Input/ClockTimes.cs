@@ -32,6 +32,29 @@ public static partial class ClockTimes
         return time <= EndOfDay ? time : null;
     }
 
+    /// <summary>Null unless one of the two times may be meant in the afternoon: 9-5, 9:00-5:00, 10-4am.</summary>
+    public static string? CheckRange(string from, string until)
+    {
+        if ((Read(from), Read(until)) is not ({ } start, { } end))
+            return null;
+        static bool HasHalf(string time) => time.TrimEnd('.')[^1] is 'm' or 'M';
+        static bool MayLackHalf(string text, TimeSpan time) =>
+            text[0] is >= '1' and <= '9' && !HasHalf(text) && time.TotalHours < 13;
+        static TimeSpan Other(TimeSpan time) => TimeSpan.FromHours((time.TotalHours + 12) % 24);
+        var (mayStart, mayEnd) = (MayLackHalf(from, start), MayLackHalf(until, end));
+        // With two digits for its hour, an end that has minutes is in the form 00:00 to 24:00.
+        var mayBeDaytime = mayEnd && end <= start && start.TotalHours < 13 && (until.Length <= 2 || end.Hours < 10);
+        var other = (mayStart && HasHalf(until), mayEnd && (HasHalf(from) || mayBeDaytime)) switch
+        {
+            (true, _) => $"{Write(Other(start))}-{Write(end)}",
+            (_, true) => $"{Write(start)}-{Write(Other(end))}",
+            _ => null,
+        };
+        return other is null
+            ? null
+            : $"{AdminText.Quote($"{from}-{until}")} is ambiguous: it can mean {other} or {Write(start)}-{Write(end)}";
+    }
+
     /// <summary>22:00, or 22:00:15 if it has seconds.</summary>
     public static string Write(TimeSpan time) =>
         $"{(int)time.TotalHours:00}:{time.Minutes:00}{(time.Seconds == 0 ? "" : $":{time.Seconds:00}")}";

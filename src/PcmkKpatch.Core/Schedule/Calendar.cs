@@ -1,71 +1,29 @@
 namespace PcmkKpatch.Core.Schedule;
 
-/// <summary>When runs may take place: in the weekly windows, but not in a blackout.</summary>
-/// <param name="Windows">The weekly windows.</param>
-/// <param name="Blackout">The excluded days.</param>
-/// <param name="Zone">The time zone of both.</param>
-public sealed record Timetable(Windows Windows, Blackout Blackout, TimeZoneInfo Zone)
-{
-    /// <summary>How far to look ahead, in days: two years.</summary>
-    internal const int DaysLookedAt = 731;
-
-    /// <summary>
-    /// Until when runs may take place now: the end of the window, or the start of a blackout. MaxValue if neither
-    /// comes; null if no run may take place now.
-    /// </summary>
-    public DateTimeOffset? Open(DateTimeOffset now)
-    {
-        if (Blackout.Covers(now, Zone) is not null || Windows.Open(now, Zone) is not { } windowEnd)
-            return null;
-        return Blackout.Next(now, Zone) is { } blackout && blackout < windowEnd ? blackout : windowEnd;
-    }
-
-    /// <summary>
-    /// The earliest time from now on at which there is room for a run of that length; null if there is none within two
-    /// years.
-    /// </summary>
-    public DateTimeOffset? NextOpening(DateTimeOffset now, TimeSpan length)
-    {
-        DateTimeOffset? at = now;
-        while (at < now.AddDays(DaysLookedAt))
-        {
-            if (Open(at.Value) is not { } end)
-                at = Blackout.Covers(at.Value, Zone) ?? Windows.NextOpening(at.Value, Zone);
-            else if (end - at < length)
-                at = end;
-            else
-                return at;
-        }
-
-        return null;
-    }
-
-    /// <summary>The instant in UTC and in the time zone, to the minute.</summary>
-    public string Describe(DateTimeOffset instant)
-    {
-        var utc = instant.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'");
-        var local = TimeZoneInfo.ConvertTime(instant, Zone);
-        return $"{utc} ({local:ddd yyyy-MM-dd HH:mm} {Zone.Id})";
-    }
-}
-
 /// <summary>
-/// The weekly windows in which runs may take place, in the time of a time zone. Without any window it is always open. A
+/// The windows in which runs may take place, in the time of a time zone. Without any window it is always open. A
 /// window belongs to the day on which it begins, and continues after midnight if its end is not after its start.
 /// Daylight saving time: if the clocks skip the start or end, it is the first instant after the gap. If the clocks show
 /// it twice, the window starts at the first time and ends at the second.
 /// </summary>
 public sealed class Windows
 {
-    // Windows that cover the whole week never close. All others close within two weeks, not one, because daylight
-    // saving time may skip exactly the time between two windows.
-    private const int DaysLookedAt = 35;
-    private static readonly TimeSpan s_forEver = TimeSpan.FromDays(28);
+    // Weekly windows that cover the whole week never close. All others close within two weeks, not one, because
+    // daylight saving time may skip exactly the time between two windows.
+    private const int DaysOfWeekly = 35;
+    private const int LongestWindow = 7;
 
-    private readonly IReadOnlyList<Weekly> _windows;
+    private readonly IReadOnlyList<Window> _windows;
     private readonly string _text;
 
     private Windows(WindowReader read) => (_windows, _text) = ([.. read.Windows.OrderBy(w => w.Start)], read.Plain);
+
+    /// <summary>Always open.</summary>
+    public static Windows None => new(new WindowReader());
+
+    public bool AreNone => _windows.Count == 0;
+
+    private int DaysLookedAt => _windows.All(window => window.Days.IsWeekly) ? DaysOfWeekly : Timetable.DaysLookedAt;
 
     /// <summary>Reads the parameter "window", for example: Sat,Sun 22:00-04:00; Mon..Fri 01:30-03:00.</summary>
     /// <param name="text">The parameter. Empty for no windows.</param>
@@ -86,10 +44,10 @@ public sealed class Windows
     /// </summary>
     public DateTimeOffset? Open(DateTimeOffset now, TimeZoneInfo zone)
     {
-        if (_windows.Count == 0)
+        if (AreNone)
             return DateTimeOffset.MaxValue;
         var end = Interval.EndOf(From(now, zone), now);
-        return end - now > s_forEver ? DateTimeOffset.MaxValue : end;
+        return end - now > TimeSpan.FromDays(DaysLookedAt - 7) ? DateTimeOffset.MaxValue : end;
     }
 
     /// <summary>The earliest time from now on at which a window is open.</summary>
@@ -98,13 +56,12 @@ public sealed class Windows
 
     private IEnumerable<Interval> From(DateTimeOffset now, TimeZoneInfo zone)
     {
-        // A window lasts at most a day. So none from before these two days is still open, even if midnight was
-        // repeated.
-        var first = LocalTime.Date(now, zone).AddDays(-2).ToDateTime(TimeOnly.MinValue);
-        return from ahead in Enumerable.Range(0, DaysLookedAt)
-               let day = first.AddDays(ahead)
+        // One more day, because midnight may have been repeated.
+        var today = LocalTime.Date(now, zone);
+        return from ahead in Enumerable.Sequence(-LongestWindow - 1, DaysLookedAt, 1)
                from window in _windows
-               where window.Day == day.DayOfWeek
+               where window.Days.Contain(today.AddDays(ahead))
+               let day = today.AddDays(ahead).ToDateTime(TimeOnly.MinValue)
                let interval = Interval.Of(day + window.Start, day + window.End, zone)
                where interval.Start < interval.End
                select interval;

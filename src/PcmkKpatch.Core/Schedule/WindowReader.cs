@@ -3,15 +3,13 @@ using System.Text.RegularExpressions;
 namespace PcmkKpatch.Core.Schedule;
 
 /// <summary>One window. Start and end count from the midnight with which its day begins.</summary>
-internal readonly record struct Weekly(DayOfWeek Day, TimeSpan Start, TimeSpan End);
+internal readonly record struct Window(WindowDays Days, TimeSpan Start, TimeSpan End);
 
-/// <summary>Reads the parameter "window".</summary>
+/// <summary>Reads the parameters "window" and "reboot_window".</summary>
 internal sealed partial class WindowReader
 {
-    private const string Example = "\"Sat,Sun 22:00-04:00; Mon..Fri 01:30-03:00\" or \"daily 22:00-02:00\"";
-
-    // A calendar event of systemd has this between its weekdays and its time.
-    private const string AnyDate = "*-*-*";
+    private const string Example = "\"Sat,Sun 22:00-04:00; Mon..Fri 01:30-03:00\", \"daily 22:00-02:00\" or "
+        + "\"second Sat 22:00-04:00\"";
 
     private readonly List<string> _plain = [];
 
@@ -20,7 +18,7 @@ internal sealed partial class WindowReader
     private string? _onlyTimes;
     private bool _hasDays;
 
-    public List<Weekly> Windows { get; } = [];
+    public List<Window> Windows { get; } = [];
 
     /// <summary>The windows as the documents write them.</summary>
     public string Plain => string.Join("; ", _plain);
@@ -34,7 +32,7 @@ internal sealed partial class WindowReader
 
     private string? ReadPart(string part)
     {
-        var ranges = TimeRange().Matches(part);
+        var ranges = TimeRange().Matches(WindowDays.HideNumbers(part));
         if (ranges.Count == 0)
             return ReadWholeDays(part);
         if (ranges.FirstOrDefault(range => MayBeDays(range, ranges)) is { } numbers)
@@ -47,7 +45,7 @@ internal sealed partial class WindowReader
             return $"{AdminText.Quote(_onlyDays)} is ambiguous: it can mean whole days, or the time that follows";
         var after = part[(ranges[^1].Index + ranges[^1].Length)..].Trim(' ', ',');
         var days = FindDays(part[..ranges[0].Index]);
-        if (after.Length > 0 && (days is not null || Weekdays.Read(after, out _, out _) is null))
+        if (after.Length > 0 && (days is not null || WindowDays.Read(after, out _, out _) is null))
         {
             return TimeZones.Find(after) is { } zone
                 ? $"the time zone has a parameter of its own: timezone={zone.Id}"
@@ -96,7 +94,7 @@ internal sealed partial class WindowReader
 
     private string? ReadWholeDays(string part)
     {
-        if (part.Any(char.IsDigit))
+        if (WindowDays.HideNumbers(part).Any(char.IsDigit))
             return $"{AdminText.Quote(part)} has no start and end such as 22:00-04:00";
         _onlyDays ??= part;
         _hasDays = true;
@@ -110,35 +108,28 @@ internal sealed partial class WindowReader
             return $"{AdminText.Quote(from)} is not a time from 00:00 to 23:59";
         if (ClockTimes.Read(until) is not { } end)
             return $"{AdminText.Quote(until)} is not a time from 00:00 to 24:00";
-        if (IsAmbiguous(from, start, until, end))
-            return $"{AdminText.Quote(range.Value)} is ambiguous: write am or pm for both times, or 00:00 to 24:00";
-        if (range.Groups["day"] is not { Success: true } lastDay)
+        var lastDay = range.Groups["day"];
+        if (!lastDay.Success)
+            return ClockTimes.CheckRange(from, until) ?? Add(days, start, end);
+        if (WindowDays.Read(days, out var plain, out _) is not [var first]
+            || Weekdays.Find(lastDay.Value) is not { } last)
+            return $"{AdminText.Quote($"{days} {range.Value}")} must begin on one day and end on one day";
+        var length = TimeSpan.FromDays((last - first.Weekday + 7) % 7) + end - start;
+        if (length <= TimeSpan.Zero)
+            return $"the window on {plain} ends before it begins";
+        if (length <= ClockTimes.EndOfDay)
             return Add(days, start, end);
-        return Weekdays.Find(days) is { } first && Weekdays.Find(lastDay.Value) is { } last
-            ? AddSpan(first, start, last, end)
-            : $"{AdminText.Quote($"{days} {range.Value}")} must begin on one day and end on one day";
-    }
-
-    // "9-5" and "10-4am".
-    private static bool IsAmbiguous(string from, TimeSpan start, string until, TimeSpan end)
-    {
-        static bool HasHalf(string time) => time.TrimEnd('.')[^1] is 'm' or 'M';
-        static bool MayLackHalf(string text, TimeSpan time) =>
-            text[0] is >= '1' and <= '9' && !HasHalf(text) && time.TotalHours < 13;
-        var (mayStart, mayEnd) = (MayLackHalf(from, start), MayLackHalf(until, end));
-        var areHours = from.Length <= 2 && until.Length <= 2;
-        return (mayStart && HasHalf(until)) || (mayEnd && HasHalf(from))
-            || (mayStart && mayEnd && areHours && end <= start);
+        if (first.IsWeekly)
+            return AddSpan(first.Weekday, start, last, end);
+        Windows.Add(new(first, start, start + length));
+        _plain.Add($"{plain} {ClockTimes.Write(start)}-{Weekdays.Write(last)} {ClockTimes.Write(end)}");
+        return null;
     }
 
     // "Fri 22:00-Mon 04:00" becomes one window for each day, because windows that touch each other count as one.
     private string? AddSpan(DayOfWeek first, TimeSpan start, DayOfWeek last, TimeSpan end)
     {
         List<string> days = [.. Weekdays.Between(first, last).Select(Weekdays.Write)];
-        if (days.Count == 1 && end <= start)
-            return $"the window on {days[0]} ends before it begins";
-        if (days.Count == 1 || (days.Count == 2 && end <= start))
-            return Add(days[0], start, end);
         _ = Add(days[0], start, ClockTimes.EndOfDay);
         if (days.Count > 2)
             _ = Add(string.Join(',', days[1..^1]), TimeSpan.Zero, ClockTimes.EndOfDay);
@@ -147,9 +138,9 @@ internal sealed partial class WindowReader
 
     private string? Add(string names, TimeSpan start, TimeSpan end)
     {
-        if (Weekdays.Read(names, out var plain, out var problem) is not { } days)
+        if (WindowDays.Read(names, out var plain, out var problem) is not { } days)
             return problem;
-        Windows.AddRange(days.Select(day => new Weekly(day, start, end > start ? end : end + ClockTimes.EndOfDay)));
+        Windows.AddRange(days.Select(day => new Window(day, start, end > start ? end : end + ClockTimes.EndOfDay)));
         _plain.Add($"{plain} {ClockTimes.Write(start)}-{ClockTimes.Write(end)}");
         return null;
     }
@@ -157,7 +148,7 @@ internal sealed partial class WindowReader
     // Null if the text has nothing but what may stand around days.
     private static string? FindDays(string text)
     {
-        var days = Filler().Replace(text.Replace(AnyDate, "", StringComparison.Ordinal), "").Trim(' ', ',', ':');
+        var days = Filler().Replace(text, "").Trim(' ', ',', ':');
         return days.Length > 0 ? days : null;
     }
 

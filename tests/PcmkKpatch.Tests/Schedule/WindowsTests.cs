@@ -138,7 +138,7 @@ public sealed class WindowsTests
     [TestCase("weekly 22:00-04:00", "\"weekly\" is not a day")]
     [TestCase(";", "nothing but separators")]
     [TestCase("Sun 1-7 02:00-04:00", "\"1-7\" is ambiguous: it can mean days or times")]
-    [TestCase("Sun *-*-01..07 02:00-04:00", "\"01..07\" is ambiguous")]
+    [TestCase("Sun 01..07 02:00-04:00", "\"01..07\" is ambiguous")]
     [TestCase("1-5 02:00-04:00", "\"1-5\" is ambiguous")]
     [TestCase("02:00-04:00 6-0", "\"6-0\" is ambiguous")]
     [TestCase("Sun 15-21", "\"15-21\" is ambiguous")]

@@ -84,6 +84,34 @@ public sealed class OwnersTests
         }
     }
 
+    [TestCase("Sat *-*-01..07", "first Saturday")]
+    [TestCase("Sat *-*-08..14", "second Saturday")]
+    [TestCase("Sun *-*-22..28", "4th Sun")]
+    [TestCase("Sun *-*~07/1", "last Sunday")]
+    [TestCase("Sat *-*-12..18", "Saturday after the second Tuesday")]
+    [TestCase("Sat *-01,04,07,10-15..21", "third Sat of each quarter")]
+    [TestCase("Sun *-03/3~01..07", "last Sun of each quarter")]
+    [TestCase("Tue *-*-01..07,15..21", "first and third Tue")]
+    [TestCase("Mon..Fri *-*~06/2", null)]
+    [TestCase("*-*~01..06/2", null)]
+    [TestCase("*-02..11/3-05/10,31", null)]
+    public void a_monthly_window_opens_with_systemds_timer_for_ten_years(string days, string? words)
+    {
+        var first = new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        var zone = TimeZoneInfo.FindSystemTimeZoneById(Zone);
+        string[] options = ["--iterations=400", $"--base-time=@{first.ToUnixTimeSeconds()}"];
+        var output = Run("systemd-analyze", ["calendar", .. options, $"{days} 4:5"]);
+        var expected = Find(@"\(in UTC\): \w+ (203.*)$", output);
+
+        Assert.That(expected, Has.Count.InRange(40, 399));
+        foreach (var text in ((string?[])[days, words]).OfType<string>())
+        {
+            var (windows, now) = (Windows.Parse($"{text} 04:05-05:00", out _)!, first);
+            var starts = expected.ConvertAll(_ => now = windows.NextOpening(now.AddHours(1), zone)!.Value);
+            Assert.That(starts.Select(start => TimeText.Utc(start)), Is.EqualTo(expected), text);
+        }
+    }
+
     [TestCase("2030-060 06:00:00")]
     [TestCase("2030-W09-5 06:00:00")]
     [TestCase("20300301T060000Z")]
