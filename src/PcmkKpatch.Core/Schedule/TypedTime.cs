@@ -139,6 +139,12 @@ public sealed partial class TypedTime
     private DateTimeOffset? ReadTimestamp(string text)
     {
         var parts = Timestamp().Match(text);
+        if (FindRangeOrOffset(text, parts) is { } ambiguous)
+        {
+            _problem = ambiguous;
+            return null;
+        }
+
         var (time, name) = (parts.Groups["time"], parts.Groups["zone"]);
         var zone = name.Success ? FindZone(name.Value) : _zone;
         var sinceMidnight = time.Success ? ClockTimes.Read(time.Value) : TimeSpan.Zero;
