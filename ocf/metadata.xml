@@ -28,8 +28,13 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default="installed"/>
     </parameter>
     <parameter name="window" unique="0" required="0">
-      <longdesc lang="en">The weekly time windows in which a run may start, for example &quot;Sat,Sun 22:00-04:00; Mon..Fri 01:30-03:00&quot; or &quot;daily 22:00-02:00&quot;. A window may continue after midnight. A run only starts if the node can be back in service within the window, estimated from the last successful run on that node. Empty: at any time.</longdesc>
-      <shortdesc lang="en">weekly time windows in which a run may start</shortdesc>
+      <longdesc lang="en">The time windows in which a run may start, for example &quot;Sat,Sun 22:00-04:00; Mon..Fri 01:30-03:00&quot;, &quot;daily 22:00-02:00&quot; or &quot;last Sun 02:00-05:00&quot;. A window may continue after midnight. A run only starts if the node can be back in service within the window, estimated from the last successful run on that node. Empty: at any time.</longdesc>
+      <shortdesc lang="en">time windows in which a run may start</shortdesc>
+      <content type="string" default=""/>
+    </parameter>
+    <parameter name="reboot_window" unique="0" required="0">
+      <longdesc lang="en">The time windows for all runs in which a node leaves the cluster, for example &quot;second Sat 22:00-04:00&quot;. A rollback or a repair never waits for them, and an undo only waits for window. If the following window is over a week away, an update only begins if all nodes are likely to fit into this one. Empty: the same as window.</longdesc>
+      <shortdesc lang="en">time windows for updates and reboots</shortdesc>
       <content type="string" default=""/>
     </parameter>
     <parameter name="soak" unique="0" required="0">
@@ -68,8 +73,8 @@ The most useful parameters are listed first. Most clusters need no others.
       <content type="string" default=""/>
     </parameter>
     <parameter name="timezone" unique="0" required="0">
-      <longdesc lang="en">The time zone of window and blackout, for example Europe/Berlin. Daylight saving time is considered. Empty: the time zone of each node.</longdesc>
-      <shortdesc lang="en">time zone of window and blackout</shortdesc>
+      <longdesc lang="en">The time zone of the windows and of blackout, for example Europe/Berlin. Daylight saving time counts. Empty: the time zone of each node.</longdesc>
+      <shortdesc lang="en">time zone of the windows and of blackout</shortdesc>
       <content type="string" default=""/>
     </parameter>
     <parameter name="order" unique="0" required="0">

@@ -134,11 +134,18 @@ public static class Parameters
         + "when the patch or a parameter changes, it is this value again." + Times);
 
     private static readonly Parameter s_window = new(
-        "window", "", "weekly time windows in which a run may start",
-        "The weekly time windows in which a run may start, for example \"Sat,Sun 22:00-04:00; Mon..Fri 01:30-03:00\" "
-        + "or \"daily 22:00-02:00\". A window may continue after midnight. A run only starts if the node can be "
-        + "back in service within the window, estimated from the last successful run on that node. Empty: at any "
-        + "time.");
+        "window", "", "time windows in which a run may start",
+        "The time windows in which a run may start, for example \"Sat,Sun 22:00-04:00; Mon..Fri 01:30-03:00\", "
+        + "\"daily 22:00-02:00\" or \"last Sun 02:00-05:00\". A window may continue after midnight. A run only "
+        + "starts if the node can be back in service within the window, estimated from the last successful run on "
+        + "that node. Empty: at any time.");
+
+    private static readonly Parameter s_rebootWindow = new(
+        "reboot_window", "", "time windows for updates and reboots",
+        "The time windows for all runs in which a node leaves the cluster, for example \"second Sat 22:00-04:00\". "
+        + "A rollback or a repair never waits for them, and an undo only waits for window. If the following window "
+        + "is over a week away, an update only begins if all nodes are likely to fit into this one. Empty: the same "
+        + "as window.");
 
     private static readonly Parameter s_blackout = new(
         "blackout", "", "days on which no run may start",
@@ -146,8 +153,8 @@ public static class Parameters
         + "2026-11-27\". A date without a year applies every year: \"12-24..12-26\". Empty: none.");
 
     private static readonly Parameter s_timeZone = new(
-        "timezone", "", "time zone of window and blackout",
-        "The time zone of window and blackout, for example Europe/Berlin. Daylight saving time is considered. Empty: "
+        "timezone", "", "time zone of the windows and of blackout",
+        "The time zone of the windows and of blackout, for example Europe/Berlin. Daylight saving time counts. Empty: "
         + "the time zone of each node.");
 
     private static readonly Parameter s_order = new(
@@ -216,7 +223,7 @@ public static class Parameters
     /// <summary>All parameters, in the order of the metadata. Most clusters need only the first line.</summary>
     public static IReadOnlyList<Parameter> All { get; } =
     [
-        s_patch, s_window, s_soak, s_healthCheck, s_rollback, s_allowStranded, s_notify, s_reboot,
+        s_patch, s_window, s_rebootWindow, s_soak, s_healthCheck, s_rollback, s_allowStranded, s_notify, s_reboot,
         s_blackout, s_timeZone, s_order, s_pause, s_persist, s_drain, s_loader, s_gates, s_gateCommand, s_hook,
         s_approved, s_minAge, s_drainTimeout, s_transitionTimeout, s_confirmTimeout, s_probation, s_retryDelay,
     ];
@@ -308,6 +315,7 @@ public static class Parameters
         Probation = reader.Duration(s_probation, leastSeconds: 0),
         RetryDelay = reader.Duration(s_retryDelay, leastSeconds: 1),
         Window = reader.Text(s_window, Windows.Parse),
+        RebootWindow = reader.Text(s_rebootWindow, Windows.Parse),
         Blackout = reader.Text(s_blackout, Blackout.Parse),
         TimeZone = reader.Text(s_timeZone, ReadTimeZone),
         Order = reader.Text(s_order, Order.Parse),

@@ -63,10 +63,13 @@ public sealed record Policy
     /// <summary>Read by <see cref="Windows.Parse"/>; empty for always.</summary>
     public string Window { get; init; } = "";
 
+    /// <summary>The same for work that leaves the cluster; empty for <see cref="Window"/>.</summary>
+    public string RebootWindow { get; init; } = "";
+
     /// <summary>Read by <see cref="Schedule.Blackout.Parse"/>; empty for none.</summary>
     public string Blackout { get; init; } = "";
 
-    /// <summary>The IANA name of the time zone of both; empty for the node's own.</summary>
+    /// <summary>The IANA name of the time zone of all three; empty for the node's own.</summary>
     public string TimeZone { get; init; } = "";
 
     /// <summary>Read by <see cref="Schedule.Order.Parse"/>; empty if no node is named.</summary>
@@ -120,15 +123,19 @@ public sealed record Policy
     }
 
     /// <summary>When runs may start. The texts were already checked when the parameters were read.</summary>
-    public Timetable Timetable()
+    /// <param name="ofReboots">The runs leave the cluster.</param>
+    public Timetable Timetable(bool ofReboots = false)
     {
+        var (parameter, windows) =
+            ofReboots && RebootWindow.Length > 0 ? ("reboot_window", RebootWindow) : ("window", Window);
         // .NET reads a time zone only once, and you may change the node's while a worker waits for its window.
-        if (Window.Length > 0 || Blackout.Length > 0)
+        if (windows.Length > 0 || Blackout.Length > 0)
             TimeZoneInfo.ClearCachedData();
-        return new(
-            Windows.Parse(Window, out _)!,
-            Schedule.Blackout.Parse(Blackout, out _)!,
-            TimeZone.Length > 0 ? TimeZoneInfo.FindSystemTimeZoneById(TimeZone) : TimeZoneInfo.Local);
+        var zone = TimeZone.Length > 0 ? TimeZoneInfo.FindSystemTimeZoneById(TimeZone) : TimeZoneInfo.Local;
+        return new(Windows.Parse(windows, out _)!, Schedule.Blackout.Parse(Blackout, out _)!, zone)
+        {
+            Parameter = parameter,
+        };
     }
 
     /// <summary>Which nodes come first. The text was already checked when the parameters were read.</summary>

@@ -91,6 +91,7 @@ public static class RunFormats
     {
         _ = run.Remove("is_by_hand");
         Add(run, """ "has_ended_standby": false, "failing_before": [], "handover": null, "time_needed": null """);
+        Add(run["policy"], """ "reboot_window": "" """);
         var reason = run["reason"]?.ToString() ?? "";
         var isParked = run["phase"]?.ToString() == Phase.Parked.Word();
         var failed = FormerFailure.FindFailedInTrial(reason);

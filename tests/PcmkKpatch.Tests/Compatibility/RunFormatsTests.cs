@@ -50,7 +50,7 @@ public sealed class RunFormatsTests
     {
         const string Policy = """
             {"reboot":"No","approved":null,"min_age":"00:00:00","hook":null,
-            "drain_timeout_grows":false,"confirm_timeout_grows":false}
+            "drain_timeout_grows":false,"confirm_timeout_grows":false,"reboot_window":""}
             """;
 
         var run = Migrate("""{"format":1,"why":"because","policy":{}}""", 1);

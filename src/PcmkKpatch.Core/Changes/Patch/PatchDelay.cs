@@ -5,7 +5,7 @@ public static class PatchDelay
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(14);
 
-    // After the end of min_age, every weekly window opens once in this time.
+    // That long after min_age has ended and a window has opened, the wait is not a planned one any more.
     private static readonly TimeSpan s_week = TimeSpan.FromDays(7);
 
     /// <summary>Notes since when a patch is due. A newer one that replaces it has waited just as long.</summary>
@@ -25,7 +25,9 @@ public static class PatchDelay
     {
         if (seen[FirstSeen.Due] is { Since: var since })
         {
-            var isLate = now - since >= s_longest && now - since >= policy.MinAge + s_week;
+            var (timetable, ripe) = (policy.Timetable(), since + policy.MinAge);
+            var first = timetable.Windows.NextOpening(ripe, timetable.Zone) ?? ripe;
+            var isLate = now - since >= s_longest && now - first >= s_week;
             return isLate ? Catalogue.PatchOverdue.With(TimeText.Utc(since)) : null;
         }
 
