@@ -80,14 +80,20 @@ public static partial class Catalogue
     { IsNormal = true, EndsForAllNodes = true };
 
     public static readonly IssueKind ScheduleTimeLeft = new(
-        "schedule.time-left", "a run may take {duration}, but the window closes at {end}", "{remedy}")
+        "schedule.time-left", "{what} may take {duration}, but the window closes at {end}", "{remedy}")
     { IsNormal = true };
 
     public static readonly IssueKind ScheduleTooShort = new(
         "schedule.too-short",
-        "no window has room for a run, which may take {duration}",
-        "change the parameters window and blackout. After a faster run, a shorter window is enough again")
+        "no window has room for {what}, which may take {duration}",
+        "change the parameters {window} and blackout. After a faster run, a shorter window is enough again")
     { ActionRequired = true };
+
+    public static readonly IssueKind ScheduleRange = new(
+        "schedule.range",
+        "{what} may take {duration}, and has no room before the end that was named for it, {end}",
+        "request it for a longer time, and within the windows if there are any")
+    { IsNormal = true };
 
     public static readonly IssueKind SchedulePostponed = new(
         "schedule.postponed",

@@ -10,7 +10,7 @@ public static class ScheduleChecks
     private static readonly string[] s_timetable =
     [
         Catalogue.ScheduleWindow.Id, Catalogue.ScheduleBlackout.Id, Catalogue.ScheduleTimeLeft.Id,
-        Catalogue.ScheduleTooShort.Id,
+        Catalogue.ScheduleTooShort.Id, Catalogue.ScheduleRange.Id,
     ];
 
     /// <summary>The last run on this node failed, and it is too early for the next one.</summary>
@@ -47,32 +47,42 @@ public static class ScheduleChecks
     public static IEnumerable<Issue> CheckProperties(HoldsView stored) =>
         stored.Unreadable.Select(name => Catalogue.RecordUnreadable.With(name));
 
-    /// <summary>The parameters window and blackout.</summary>
+    /// <summary>The windows, the blackout, and the end of a request.</summary>
     /// <param name="timetable">When runs may start.</param>
     /// <param name="estimate">How long a run may take.</param>
     /// <param name="now">This moment.</param>
     public static IEnumerable<Issue> CheckTimetable(Timetable timetable, TimeSpan estimate, Moment now)
     {
         var closes = timetable.Open(now.Wall);
-        if (closes - now.Wall >= estimate)
+        if (closes is { } open && open - now.Wall >= timetable.FindRoom(estimate, open))
             yield break;
-        var duration = $"{Math.Ceiling(estimate.TotalMinutes)} minutes";
         // In the night in which the clocks are set back, a window may be an hour longer. Do not wait a year for that.
-        var withEqualNights = timetable with { Zone = TimeZoneInfo.Utc };
+        var withEqualNights = timetable.Ends is null ? timetable with { Zone = TimeZoneInfo.Utc } : timetable;
         if (withEqualNights.NextOpening(now.Wall, estimate) is null
             || timetable.NextOpening(now.Wall, estimate) is not { } next)
         {
-            yield return Catalogue.ScheduleTooShort.With(duration);
+            yield return DescribeTooShort(timetable, estimate, now.Wall);
             yield break;
         }
 
-        var remedy = $"wait until {timetable.Describe(next)}, or change the parameters window and blackout";
+        var remedy = $"wait until {timetable.Describe(next)}, or change the parameters {timetable.Parameter} and "
+            + "blackout";
         if (timetable.Blackout.Covers(now.Wall, timetable.Zone) is { } end)
             yield return Catalogue.ScheduleBlackout.With(timetable.Describe(end), remedy);
         if (timetable.Windows.Open(now.Wall, timetable.Zone) is null)
             yield return Catalogue.ScheduleWindow.With(remedy);
-        if (closes is { } closing)
-            yield return Catalogue.ScheduleTimeLeft.With(duration, timetable.Describe(closing), remedy);
+        if (closes is { } closing && DescribeRoom(timetable, estimate, closing) is var (what, duration))
+            yield return Catalogue.ScheduleTimeLeft.With(what, duration, timetable.Describe(closing), remedy);
+    }
+
+    /// <summary>The timetable has no room for such a run from then on.</summary>
+    public static Issue DescribeTooShort(Timetable timetable, TimeSpan estimate, DateTimeOffset from)
+    {
+        var next = timetable.ListOpenings(from).FirstOrDefault((from, timetable.Ends ?? DateTimeOffset.MaxValue));
+        var (what, duration) = DescribeRoom(timetable, estimate, next.Item2);
+        return timetable.Ends is { } end
+            ? Catalogue.ScheduleRange.With(what, duration, timetable.Describe(end))
+            : Catalogue.ScheduleTooShort.With(what, duration, timetable.Parameter);
     }
 
     /// <summary>An update waits for its time, and an undo for the node that has failed.</summary>
@@ -106,6 +116,13 @@ public static class ScheduleChecks
                 ? Catalogue.ScheduleHoldAll.With(person, end + reason)
                 : Catalogue.ScheduleHold.With(person, hold.Node, end + reason);
         }
+    }
+
+    private static (string What, string Duration) DescribeRoom(
+        Timetable timetable, TimeSpan estimate, DateTimeOffset end)
+    {
+        var room = timetable.FindRoom(estimate, end);
+        return (room > estimate ? "the update of all nodes" : "a run", $"{Math.Ceiling(room.TotalMinutes)} minutes");
     }
 
     private static TimeSpan FindDelay(Verdict verdict, int times, Policy policy)

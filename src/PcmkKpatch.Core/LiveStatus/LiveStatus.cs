@@ -105,7 +105,8 @@ public sealed record CompletionEstimate(int Done, int Nodes, TimeSpan? Left)
         var wait = update is { IsUndo: true } ? policy.Soak : Enumerable.Max([policy.Soak, policy.Probation]);
         var left = runs + (waits * wait);
         // An update shortens these waits to end in its window.
-        if (update is not null && policy.Timetable().Open(now) - now is { } window && window < left)
+        var closes = update is null ? null : policy.TimetableFor(Work.Of(update, ""), update).Open(now);
+        if (closes - now is { } window && window < left)
             left = Enumerable.Max([window, runs + (waits * policy.Soak)]);
         return new(nodes.Count - open, nodes.Count, left);
     }

@@ -54,6 +54,9 @@ public sealed record UpdateRequest
     /// <summary>No run for it begins before this time. Null if one may begin at once.</summary>
     public DateTimeOffset? At { get; init; }
 
+    /// <summary>The end of the time that you have named. Null if it has none.</summary>
+    public DateTimeOffset? Until { get; init; }
+
     /// <summary>The id of the update that an undo takes back. Empty for the other kinds.</summary>
     public string Undoes { get; init; } = "";
 
@@ -120,6 +123,9 @@ public sealed record UpdateRequest
     /// <summary>The first node may be drained.</summary>
     public bool IsAgreed => !IsUnreadable && !IsRefused && !Nodes.Except(Ready).Any();
 
+    /// <summary>A node has it, so the nodes differ until the others have it, too.</summary>
+    public bool HasBegun => Done.Count > 0;
+
     /// <summary>The nodes that are still to be updated.</summary>
     public IReadOnlyList<string> Open => [.. Nodes.Except(Done)];
 
@@ -132,6 +138,7 @@ public sealed record UpdateRequest
         + $" refused={CibText.Escape(RefusedBy)} why={CibText.Escape(Reason)}"
         + (Digest.Length > 0 ? $" digest={CibText.Escape(Digest)}" : "")
         + (At is { } at ? $" at={CibText.Of(at)}" : "")
+        + (Until is { } until ? $" until={CibText.Of(until)}" : "")
         + (IsUndo ? $" undoes={CibText.Escape(Undoes)}" : "")
         + (IsUndo || IsChosen ? $" packages={CibText.List(Packages)}" : "")
         + (IsChosen ? $" advisories={CibText.List(Advisories)} cves={CibText.List(Cves)}" : "")
@@ -148,6 +155,7 @@ public sealed record UpdateRequest
             Kind = EnumText.Parse<UpdateKind>(words.Text("only") ?? "") ?? UpdateKind.All,
             Digest = words.Text("digest") ?? "",
             At = words.Moment("at"),
+            Until = words.Moment("until"),
             Undoes = words.Text("undoes") ?? "",
             Packages = words.List("packages"),
             Advisories = words.List("advisories"),

@@ -25,7 +25,8 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
         }
 
         var next = request.IsAgreed ? WatchAgreed(request, ports.Journal.ReadLast()) : Prepare(request, policy);
-        Note(request, next, policy);
+        if (next != request || !Lapse(request, policy))
+            Note(request, next, policy);
     }
 
     /// <summary>
@@ -38,6 +39,24 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
             Note(request, WatchAgreed(request, run), run.Policy);
         return true;
     });
+
+    // A run that has begun in time ends first, and then the request may have begun.
+    private bool Lapse(UpdateRequest request, Policy policy)
+    {
+        if (request.Until is not { } end || clock().Wall < end
+            || policy.TimetableFor(Work.Of(request, ""), request).Ends is null
+            || ports.Tokens.Read() is { State: TokenState.Held or TokenState.Parked }
+            || !ports.Updates.Swap(request, null))
+            return false;
+        var result = request.HasBegun
+            ? $"Only {string.Join(", ", request.Done)} got it. To update the others: pcmk-kpatch update"
+            : "No node was updated";
+        var why = $"lapsed at {TimeText.Utc(end)}: {request.DescribeWithOrigin()}. {result}";
+        ports.Updates.Announce(new(Event.UpdateWithdrawn, Node, why), policy);
+        _ = Memory.NoteEnd(request, withdrawnBy: Node);
+        CleanUp();
+        return true;
+    }
 
     private void Note(UpdateRequest request, UpdateRequest? next, Policy policy)
     {

@@ -145,9 +145,10 @@ internal sealed class AcquireSteps(RunContext context) : PhaseSteps(context)
         // takes longer, the token was freed by hand.
         if (isAway && run.TimeWaited(Now) < ShortWait)
             return WaitForNode(run, issue.Why) with { After = Poll };
-        // While the window is closed, there is time for everything but what you have just requested.
+        // While all windows are closed, there is time for everything but what you have just requested.
         var isClosed = run.Rehearsal is null && issue.Id != Catalogue.UpdatePreparing.Id
-            && run.Policy.Timetable().Open(Now.Wall) is null;
+            && run.Policy.Timetable().Open(Now.Wall) is null
+            && run.Policy.Timetable(ofReboots: true).Open(Now.Wall) is null;
         // Each question about the replicas logs in to a database.
         var isLong = isClosed || ScheduleChecks.IsOfTimetable(issue.Id) || issue.Id == Catalogue.ScheduleMinAge.Id
             || issue.Id == Catalogue.ScheduleUpdate.Id || issue.Id == Catalogue.ReplicaNeeded.Id

@@ -36,7 +36,8 @@ internal sealed class TrialWait(RunContext context) : PhaseSteps(context)
         if (trial.IsDrained || trial.Services.Count == 0)
             return ofSoak;
         var left = Handover.FindWait(run.Policy, work) - (Now.Uptime - trial.CarriedSince);
-        if (left > ofSoak && work.Update is not null && run.Policy.Timetable().Open(Now.Wall) is { } closes)
+        if (left > ofSoak && work.Update is not null
+            && run.Policy.TimetableFor(work, Ports.Updates.Read()).Open(Now.Wall) is { } closes)
             left = Enumerable.Min([left, closes - Now.Wall - EstimateRestOfUpdate(run, work)]);
         return left > ofSoak ? left : ofSoak;
     }

@@ -38,7 +38,8 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     {
         var older = Nodes.Select(view.Node).Where(node => node!.Published(AttributeNames.Product) is not null)
             .FirstOrDefault(node => OlderNodes.MayBeOlder(node!));
-        if (older is not null && (request.IsChosen || request.Purpose.Length > 0 || request.Kind == UpdateKind.CatchUp))
+        var isNew = request.IsChosen || request.Purpose.Length > 0 || request.Until is not null;
+        if (older is not null && (isNew || request.Kind == UpdateKind.CatchUp))
             return [Catalogue.UpdateOlderNode.With(older.Name)];
         // The failure that an undo is for is no obstacle, and each run checks itself.
         if (request.IsUndo)
@@ -137,18 +138,22 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
 
     private string DescribeStart(UpdateRequest request, Policy policy)
     {
-        if (request.At is not null && UpdateStatus.FindStart(request, policy) is { } start)
-            return $"at {policy.Timetable().Describe(start)}";
+        var (timetable, from, time) = UpdateStatus.ReadTimes(request, policy, DateTimeOffset.UtcNow);
+        if (request.At is not null && timetable.NextOpening(from, time) is { } start)
+        {
+            return $"at {timetable.Describe(start)}. " + (request.Until is { } end
+                ? $"If no node has begun by {timetable.Describe(end)}, the request lapses"
+                : "This time has no end: if something is in the way then, it begins later");
+        }
+
+        var when = PlanSummary.When(timetable, time, from).Summary;
         if (request.IsUndo && StatusQuery.ReadOutages(view, policy).Stuck is { Count: > 0 } down)
             return $"without a window, as long as {Outage.Describe(down)}";
         if (request.Failure is { } failure)
-            return $"on {failure.Node} first, and at once if it is parked. On other nodes: {plan.When.Summary}";
-        return Refusals.FirstOrDefault(IsPassing) switch
-        {
-            null => plan.When.Summary,
-            { } issue when ScheduleChecks.IsOfTimetable(issue.Id) => plan.When.Summary,
-            { } issue => new RequiredAction($"not yet, because {issue.Why}", issue.Remedy).ToString(),
-        };
+            return $"on {failure.Node} first, and at once if it is parked. On other nodes: {when}";
+        return Refusals.FirstOrDefault(issue => IsPassing(issue) && !ScheduleChecks.IsOfTimetable(issue.Id)) is { } wait
+            ? new RequiredAction($"not yet, because {wait.Why}", wait.Remedy).ToString()
+            : when;
     }
 
     private static bool IsPassing(Issue issue) =>

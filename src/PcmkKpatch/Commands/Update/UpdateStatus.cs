@@ -14,6 +14,9 @@ internal sealed record UpdateStatus(
     /// <summary>The time for which it was requested. Null if none was named.</summary>
     public DateTime? At { get; init; }
 
+    /// <summary>The end of that time. Null if it has none.</summary>
+    public DateTime? Until { get; init; }
+
     /// <summary>When that time has come and a window is open. Null if that is so now, or never.</summary>
     public DateTime? Begins { get; init; }
 
@@ -29,6 +32,7 @@ internal sealed record UpdateStatus(
         var what = $"{request.By} requested {request.Describe()} at {TimeText.Utc(request.Since)}";
         var begins = request.IsUnreadable || request.IsRefused ? null : FindStart(request, policy);
         var when = begins is { } start ? $". It {DescribeStart(request, start, policy)}" : "";
+        when += request is { Until: { } end, HasBegun: false } ? $". It lapses at {TimeText.Utc(end)}" : "";
         var (state, summary) = request switch
         {
             { IsUnreadable: true } => ("unreadable", "a newer pcmk-kpatch has requested an update: upgrade this node"),
@@ -42,6 +46,7 @@ internal sealed record UpdateStatus(
             request.Open, request.Done, summary + when)
         {
             At = request.At?.UtcDateTime,
+            Until = request.Until?.UtcDateTime,
             Begins = begins?.UtcDateTime,
             Packages = prepared?.Changes ?? [],
             Skipped = prepared?.Skipped ?? [],
@@ -52,9 +57,26 @@ internal sealed record UpdateStatus(
     public static DateTimeOffset? FindStart(UpdateRequest request, Policy policy)
     {
         var now = DateTimeOffset.UtcNow;
-        var time = Run.Estimate(policy, Fact.Try(JournalFile.OfThisNode.ReadLast).OrNull(), Work.Of(request, ""));
-        var start = policy.Timetable().NextOpening(request.At > now ? request.At.Value : now, time);
-        return start > now ? start : null;
+        var (timetable, from, time) = ReadTimes(request, policy, now);
+        return timetable.NextOpening(from, time) is { } start && start > now ? start : null;
+    }
+
+    /// <summary>Null if a run of that request can begin at some time.</summary>
+    public static Issue? FindWhyNoRoom(UpdateRequest request, Policy policy)
+    {
+        var (timetable, from, time) = ReadTimes(request, policy, DateTimeOffset.UtcNow);
+        return timetable.NextOpening(from, time) is null
+            ? ScheduleChecks.DescribeTooShort(timetable, time, from)
+            : null;
+    }
+
+    /// <summary>What holds for the next run of that request, from when on, and how long that run may take.</summary>
+    public static (Timetable Timetable, DateTimeOffset From, TimeSpan Time) ReadTimes(
+        UpdateRequest request, Policy policy, DateTimeOffset now)
+    {
+        var work = Work.Of(request, "");
+        var time = Run.Estimate(policy, Fact.Try(JournalFile.OfThisNode.ReadLast).OrNull(), work);
+        return (policy.TimetableFor(work, request, time), request.At > now ? request.At.Value : now, time);
     }
 
     /// <summary>Its lines in "status" and "plan", each with its head.</summary>

@@ -58,6 +58,8 @@ internal sealed class UpdatedOutside(World world) : Law(world)
         isWithdrawn |= to is null && from is { Kind: UpdateKind.All, Digest: "" } && node.Wanted?.Approved is not null;
         // And one that has ended, after an old configuration has brought it back.
         isWithdrawn |= to is null && World.Admin.Updates.Ended.Contains(from.Id);
+        // And one whose time is over.
+        isWithdrawn |= to is null && from.Until <= World.MomentOn(node).Wall && node.Packages.Completed?.Id != from.Id;
         if (isWithdrawn || to?.Done.Contains(node.Name) == false
             || (!from.AsksForHook && node.Packages.Prepared[from.Id].Changes.Count == 0))
             return;
