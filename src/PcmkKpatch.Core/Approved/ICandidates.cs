@@ -2,7 +2,7 @@ namespace PcmkKpatch.Core.Approved;
 
 /// <summary>
 /// The patches and approved files that this node has seen. It keeps a copy of each, because a newer one may replace it
-/// before it is old enough. Only used with the parameters min_age and approved.
+/// before it is old enough. Those copies only exist with the parameters min_age and approved.
 /// </summary>
 public interface ICandidates
 {
@@ -25,6 +25,9 @@ public interface ICandidates
 
     /// <summary>The id of what you have expedited last, for the whole cluster. Null if there is none.</summary>
     string? ReadExpedited();
+
+    /// <summary>The patch that need not wait for a window. Null if there is none.</summary>
+    UrgentPatch? ReadUrgent();
 
     /// <summary>What each node has published about its approved file.</summary>
     IReadOnlyDictionary<string, string> ReadDigests();

@@ -31,19 +31,27 @@ public sealed partial record Preflight
 
     // You asked for a rehearsal now, so it waits neither for a window nor for the end of a hold. And a service that is
     // down has no use for a window.
-    private IEnumerable<Issue> CheckTimetable() => IsRehearsal || (IsUndo && IsServiceDown())
-        ? []
-        : ScheduleChecks.CheckTimetable(
-            Policy.Timetable(), Run.Estimate(Policy, Ports.Journal.ReadLast(), Work) + EstimateTrial(), Now);
+    private IEnumerable<Issue> CheckTimetable()
+    {
+        if (IsRehearsal || (IsUndo && IsServiceDown()))
+            return [];
+        var estimate = Run.Estimate(Policy, Ports.Journal.ReadLast(), Work);
+        var request = Work.Update is null ? null : Ports.Updates.Read();
+        var timetable = Planned ?? Policy.TimetableFor(Work, request, estimate);
+        var isLimited = !timetable.Windows.AreNone || Policy.Blackout.Length > 0 || timetable.Ends is not null;
+        estimate += isLimited ? EstimateTrial() : TimeSpan.Zero;
+        List<Issue> issues = [.. ScheduleChecks.CheckTimetable(timetable, estimate, Now)];
+        return issues.Count > 0 && Patch is not null && Ports.Candidates.ReadUrgent()?.Covers(Patch, Now.Wall) == true
+            ? ScheduleChecks.CheckTimetable(timetable with { Windows = Windows.None }, estimate, Now)
+            : issues;
+    }
 
     private bool IsServiceDown() => Outages.Read(Cluster, () => Cluster, Ports.Forecast, Policy).Stuck.Count > 0;
 
     // The wait for a trial under load must fit into the window, too.
     private TimeSpan EstimateTrial()
     {
-        var isLimited = Policy.Window.Length > 0 || Policy.Blackout.Length > 0;
-        if (!isLimited || HasHadTrial || !Policy.HasTrials(withReboot: Work.LeavesCluster)
-            || TrialSubject.Of(Work) is not { } wanted)
+        if (HasHadTrial || !Policy.HasTrials(withReboot: Work.LeavesCluster) || TrialSubject.Of(Work) is not { } wanted)
             return TimeSpan.Zero;
         var planner = new TrialPlanner(Reports);
         return planner.FindSubjects(Node, wanted, isKernelNew: Work.LeavesCluster, Work.IsUndo).Count * Policy.Soak;

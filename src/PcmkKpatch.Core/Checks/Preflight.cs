@@ -130,6 +130,9 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
     /// <summary>The patch that is due for the running kernel, or null.</summary>
     public PatchModule? Patch => Work.PatchAlone;
 
+    /// <summary>The timetable of the whole rollout, if the checks have no work to go by.</summary>
+    public Timetable? Planned { get; init; }
+
     /// <summary>The run is a rehearsal.</summary>
     public bool IsRehearsal { get; init; }
 

@@ -172,7 +172,7 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event UpdateRequested = new(
         "3b7f0c92d6e14a58b1c4e07a95d2f863", "update-requested", NoticeLevel.Notice);
 
-    /// <summary>An administrator or a node withdrew that request before all nodes were done.</summary>
+    /// <summary>An administrator or a node withdrew that request before all nodes were done, or it lapsed.</summary>
     public static readonly Event UpdateWithdrawn = new(
         "e8a15d4c70b3492f86d9c3b21f07a5e4", "update-withdrawn", NoticeLevel.Notice);
 
@@ -187,6 +187,10 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     /// <summary>After its last run, a change makes a service keep failing, or a node keep crashing.</summary>
     public static readonly Event ChangeFailing = new(
         "1e8f5c3ab7d04926915c6b0e2fa4d7c3", "change-failing", NoticeLevel.Error, Lasts: true);
+
+    /// <summary>An administrator let one patch be rolled out although no window is open.</summary>
+    public static readonly Event PatchExpedited = new(
+        "5b9d2e7fa1c84063b7e4c0d18a6f3295", "patch-expedited", NoticeLevel.Notice);
 
     /// <summary>An administrator resumed the rollout.</summary>
     public static readonly Event RolloutResumed = new(

@@ -112,6 +112,7 @@ internal sealed class WrittenFormatTests
         [$"files/packages-{PreparedUpdate.KnownFormat}"] = () => JsonShape.Describe(Records.Default.PreparedUpdate),
         ["files/approved-1"] = WriteApproval,
         ["cluster/update-3"] = WriteUpdates,
+        ["cluster/urgent-1"] = () => [new UrgentPatch("abcdef", s_now).Text],
         // The file "update-log" has this format, too.
         ["cluster/update-log-1"] = WriteLog,
         ["cluster/kpatch-inventory-1"] = () =>
@@ -253,7 +254,7 @@ internal sealed class WrittenFormatTests
         var undo = request with { Kind = UpdateKind.Undo, Undoes = "u0", Packages = ["a+"], Failure = new("n1", "r1") };
         UpdateRequest[] all = [request, half, half.WithRefusal("n2", Odd), approved, undo with { At = s_now }];
         var chosen = request with { Packages = ["a*"], Advisories = ["RHSA-1:2"], Cves = ["CVE-1"], Purpose = Odd };
-        return [.. Words<UpdateKind>(), .. all.Append(chosen).Select(one => one.Text)];
+        return [.. Words<UpdateKind>(), .. all.Append(chosen with { Until = s_now }).Select(one => one.Text)];
     }
 
     private static IEnumerable<string> WriteLog()
@@ -294,7 +295,7 @@ internal sealed class WrittenFormatTests
             CibAdmin.RehearsalId,
             CibUpdates.Id,
             CibAdmin.LogId,
-            Candidates.ExpeditedId,
+            Candidates.ExpeditedId, Candidates.UrgentId,
             CibAdmin.HoldName,
             CibAdmin.QuarantinePrefix,
             CibHistory.IdOf("node-1.ü"),

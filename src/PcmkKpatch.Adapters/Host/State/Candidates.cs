@@ -13,6 +13,9 @@ internal sealed class Candidates(string root = Paths.Candidates) : ICandidates
     /// <summary>The id of the nvpair that names what you have expedited.</summary>
     public const string ExpeditedId = "pcmk-kpatch-expedited";
 
+    /// <summary>The same for the patch that need not wait for a window.</summary>
+    public const string UrgentId = "pcmk-kpatch-urgent";
+
     private const string Seen = "seen";
     private const string ApprovedFile = "approved";
 
@@ -46,6 +49,8 @@ internal sealed class Candidates(string root = Paths.Candidates) : ICandidates
     public void Forget(string id) => Guard(() => Delete(FolderOf(id)));
 
     public string? ReadExpedited() => CibAdmin.QueryOwn(ExpeditedId);
+
+    public UrgentPatch? ReadUrgent() => UrgentPatch.Parse(CibAdmin.QueryOwn(UrgentId));
 
     public IReadOnlyDictionary<string, string> ReadDigests() => NodeAttributes.Parse(
         Tool.TryRun("attrd_updater", ["--query", "--all", "--name", AttributeNames.Approved]).Output);

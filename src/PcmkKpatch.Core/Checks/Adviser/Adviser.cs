@@ -119,14 +119,16 @@ public sealed partial class Adviser
         var summary = waiting is null ? idle : $"{idle}; {WhyOf(waiting)}";
         // An update has a line of its own, with its time.
         var hasWindowLeft = _seen.Update is null && states.Exists(node => node.State.IsDue == true)
-            && (waiting is null || ScheduleChecks.IsOfTimetable(waiting.Cause));
-        var start = hasWindowLeft ? DescribeStart(_seen.Policy, _seen.Here.LastRun, _seen.Now) : null;
+            && (waiting is null ? !(_seen.Urgent?.Until > _seen.Now) : ScheduleChecks.IsOfTimetable(waiting.Cause));
+        var due = View.Nodes.Select(node => _seen.Reports.Of(node.Name)?.Due).Where(kinds => kinds > DueKinds.None);
+        var work = due.Distinct().ToList() is [DueKinds.Reboot] ? Work.OfAnyReboot : Work.None;
+        var start = hasWindowLeft ? DescribeStart(_seen.Policy, _seen.Here.LastRun, _seen.Now, work) : null;
         return new(start is null ? summary : $"{summary}. The next run begins {start}") { Quoted = name };
     }
 
-    /// <summary>When the windows let the next run of a patch begin. Null if they do now, or never.</summary>
-    public static string? DescribeStart(Policy policy, Run? last, DateTimeOffset now) =>
-        policy.Timetable().NextOpening(now, Run.Estimate(policy, last, Work.None)) is { } start && start > now
+    /// <summary>When the windows let the next run of such work begin. Null if they do now, or never.</summary>
+    public static string? DescribeStart(Policy policy, Run? last, DateTimeOffset now, Work work) =>
+        policy.TimetableFor(work).NextOpening(now, Run.Estimate(policy, last, work)) is { } start && start > now
             ? $"at {policy.Timetable().Describe(start)}"
             : null;
 

@@ -92,6 +92,9 @@ public sealed record Situation(ClusterView View, Token? Token, DateTimeOffset No
     /// <summary>The agent's parameters. A run's standby stops the agent, so they come from the cluster first.</summary>
     public Policy Policy => Configured ?? Wanted ?? Parameters.Defaults;
 
+    /// <summary>The patch that need not wait for a window, or null.</summary>
+    public UrgentPatch? Urgent { get; init; }
+
     /// <summary>The kind of work that the runs of this rollout do.</summary>
     public Work Work => Update switch
     {

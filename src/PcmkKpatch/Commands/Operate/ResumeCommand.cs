@@ -68,7 +68,7 @@ internal sealed class ResumeCommand(ITokenStore tokens, IHost host)
             return Exit.NothingToDo;
         var last = Fact.Try(JournalFile.OfThisNode.ReadLast).OrNull();
         var policy = config.Policy.OrNull() ?? Parameters.Defaults;
-        if (Adviser.DescribeStart(policy, last, DateTimeOffset.UtcNow) is { } at)
+        if (Adviser.DescribeStart(policy, last, DateTimeOffset.UtcNow, Work.None) is { } at)
             Terminal.Print($"No maintenance window lets a run begin now. The next one can begin {at}");
         if (AgentChecks.FindWhyStopped(config) is { } stopped)
             Terminal.Print($"But {stopped.Why}. Type: {stopped.Command}");

@@ -112,6 +112,7 @@ internal static class ClusterQuery
                 StoredIssues = [.. FindStoredIssues(records, view)],
                 Update = records.Update,
                 Log = records.Log,
+                Urgent = UrgentPatch.Parse(configured.OrNull()?.Properties.GetValueOrDefault(Candidates.UrgentId)),
                 Standings = standings.Await(),
                 Name = configured.OrNull()?.Properties.GetValueOrDefault("cluster-name"),
                 Configured = configured.OrNull()?.Policy.OrNull(),

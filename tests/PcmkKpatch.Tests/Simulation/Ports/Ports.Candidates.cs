@@ -13,6 +13,9 @@ internal sealed class SimCandidates
 
     /// <summary>The property in the CIB, as this node sees it.</summary>
     public string? Expedited { get; set; }
+
+    /// <inheritdoc cref="Expedited"/>
+    public UrgentPatch? Urgent { get; set; }
 }
 
 internal sealed partial class SimPorts : ICandidates
@@ -45,6 +48,8 @@ internal sealed partial class SimPorts : ICandidates
     void ICandidates.Forget(string id) => Call("Candidates.Forget", () => Kept.RemoveAll(kept => kept.Id == id));
 
     string? ICandidates.ReadExpedited() => Call("Candidates.ReadExpedited", () => node.Candidates.Expedited);
+
+    UrgentPatch? ICandidates.ReadUrgent() => Call("Candidates.ReadUrgent", () => node.Candidates.Urgent);
 
     IReadOnlyDictionary<string, string> ICandidates.ReadDigests() => Call("Candidates.ReadDigests", () =>
         (node.Partition?.Members ?? []).Where(member => member.Candidates.Digests.Boot == member.BootCount)
