@@ -18,6 +18,11 @@ internal sealed class NodePlanner(
     public UpdateRequest? Update { get; } =
         config.OrNull()?.Properties.GetValueOrDefault(CibUpdates.Id) is { } text ? UpdateRequest.Parse(text) : null;
 
+    /// <summary>The patch that is due on this node need not wait for a window.</summary>
+    public bool IsUrgent(DateTimeOffset now) =>
+        UrgentPatch.Parse(config.OrNull()?.Properties.GetValueOrDefault(Candidates.UrgentId)) is { } urgent
+        && Local.OrNull() is { Due: var due } && DueWork.FindPatch(due) is { } patch && urgent.Covers(patch, now);
+
     /// <summary>Why no run would start on that node. Null if one may.</summary>
     public string? WhyNot(NodeView node) => node switch
     {

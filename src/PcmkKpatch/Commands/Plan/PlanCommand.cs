@@ -83,11 +83,11 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
         };
         var planner = new NodePlanner(ports, config, policy, Checks, view, purpose);
         snapshot.PrepareAll([.. nodes.Where(node => planner.WhyNot(node) is null).Select(node => node.Name)]);
-        var known = Describe(view, policy, planner, nodes.ConvertAll(planner.Describe), now);
+        var (known, timetable) = Describe(view, policy, planner, nodes.ConvertAll(planner.Describe), now);
         showKnown?.Invoke(known);
         // Without the cluster there is nothing else to say.
         if (view != Nothing)
-            CheckCluster(Checks(view.LocalNode, policy.Drain), asked, issues);
+            CheckCluster(Checks(view.LocalNode, policy.Drain) with { Planned = timetable }, asked, issues);
 
         var seen = AddRecords(new(view, token, now.Wall) { Configured = policy }, config, holds, planner);
         var advised = issues.ConvertAll(issue => Adviser.Fit(issue, () => Complete(seen)));
@@ -121,22 +121,29 @@ internal sealed class PlanCommand(NodePorts ports, PacemakerForecast snapshot, P
     private static Situation Complete(Situation seen) =>
         StatusQuery.Complete(seen with { Halts = ClusterQuery.ReadHalts() }, StatusQuery.ReadLocal(), wanted: null);
 
-    private PlanReport Describe(ClusterView view, Policy policy, NodePlanner planner, List<NodePlan> nodes, Moment now)
+    private (PlanReport, Timetable) Describe(
+        ClusterView view, Policy policy, NodePlanner planner, List<NodePlan> nodes, Moment now)
     {
         // A run decides by this time whether it fits into a window.
-        var time = Run.Estimate(policy, ports.Journal.ReadLast(), planner.GuessWork(nodes));
-        return new PlanReport
+        var work = planner.GuessWork(nodes);
+        var time = Run.Estimate(policy, ports.Journal.ReadLast(), work);
+        var timetable = policy.TimetableFor(work, planner.Update, time);
+        if (!work.LeavesCluster && planner.IsUrgent(now.Wall))
+            timetable = timetable with { Windows = Windows.None };
+        var report = new PlanReport
         {
             View = view,
             LocalNode = view == Nothing ? null : view.LocalNode,
             OrderParameter = policy.Order,
-            When = PlanSummary.When(policy.Timetable(), time, now.Wall),
+            When = PlanSummary.When(timetable, time, now.Wall),
+            Windows = [.. PlanWindows.Of(policy, now.Wall)],
             Quorum = Fact.Try(() => QuorumChecks.Describe(ports.Forecast.Votes())).OrNull(),
             Reboots = RebootStatus.Of(view.Nodes),
             Drifts = [.. DriftChecks.Find(view).Select(PlanDrift.Of)],
             Nodes = nodes,
             Update = planner.Update is { } update ? UpdateStatus.Of(update, policy) : null,
         };
+        return (report, timetable);
     }
 
     private PlanReport AddRollout(PlanReport report, NodePlanner planner, Policy policy, Situation known)

@@ -8,7 +8,8 @@ internal sealed class PlanHandovers(
     public TimeSpan Wait => Handover.FindWait(policy, work);
 
     /// <summary>An update shortens that to end in its window.</summary>
-    public bool MayBeShorter => work.Update is not null && Wait > policy.Soak && policy.Window.Length > 0;
+    public bool MayBeShorter => work.Update is not null && Wait > policy.Soak
+        && !policy.TimetableFor(work).Windows.AreNone;
 
     /// <summary>Why the node of that run gets no handover. Null if it gets one.</summary>
     public string? FindWhyNot(SimulatedRun run)

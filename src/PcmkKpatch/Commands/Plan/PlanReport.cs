@@ -40,6 +40,9 @@ internal sealed record PlanReport
 
     public required PlanTime When { get; init; }
 
+    /// <summary>The next three windows of each parameter that has some.</summary>
+    public IReadOnlyList<PlanWindows> Windows { get; init; } = [];
+
     /// <summary>How long the run of one node takes.</summary>
     public long EstimatedSeconds { get; init; }
 
@@ -112,6 +115,19 @@ internal sealed record PlanDrift(string Id, string Why, DateTime? Since)
 /// <param name="Next">When the next run can begin; null if it can begin now, or not within two years.</param>
 /// <param name="Summary">The same as a sentence.</param>
 internal sealed record PlanTime(bool Now, DateTimeOffset? Until, DateTimeOffset? Next, string Summary);
+
+/// <param name="Parameter">window or reboot_window.</param>
+/// <param name="Starts">When the next ones open, apart from a blackout. One that is open is left out.</param>
+/// <param name="Summary">The same in the time zone of the windows.</param>
+internal sealed record PlanWindows(string Parameter, IReadOnlyList<DateTimeOffset> Starts, string Summary)
+{
+    public static IEnumerable<PlanWindows> Of(Policy policy, DateTimeOffset now) =>
+        from timetable in ((Timetable[])[policy.Timetable(), policy.Timetable(true)]).DistinctBy(one => one.Parameter)
+        let starts = timetable.ListOpenings(now).Select(one => one.Start).Where(start => start > now).Take(3).ToList()
+        where !timetable.Windows.AreNone && starts.Count > 0
+        let dates = string.Join(", ", starts.Select(timetable.DescribeLocally))
+        select new PlanWindows(timetable.Parameter, starts, $"{dates} ({timetable.Zone.Id})");
+}
 
 internal sealed record NodePlan
 {

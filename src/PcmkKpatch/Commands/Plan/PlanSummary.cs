@@ -41,7 +41,7 @@ internal static class PlanSummary
         }
 
         var opening = next is null
-            ? "not in the next two years: see the parameters window and blackout"
+            ? $"not in the next two years: see the parameters {timetable.Parameter} and blackout"
             : $"not before {timetable.Describe(next.Value)}";
         return new PlanTime(false, until, next, opening);
     }

@@ -20,6 +20,8 @@ internal static class PlanText
         if (report.Nodes.Count > 0)
             Terminal.Print("");
         Print("When", report.When.Summary);
+        foreach (var windows in report.Windows)
+            Print(windows.Parameter == "window" ? "Windows" : "Reboots", windows.Summary);
         if (report.Quorum is not null)
             Print("Quorum", report.Quorum);
         foreach (var reboot in RebootStatus.Describe(report.Reboots))
@@ -42,7 +44,7 @@ internal static class PlanText
             PrintNode(node);
     }
 
-    private static void PrintRollout(PlanReport report)
+    public static void PrintRollout(PlanReport report)
     {
         if (report.Order.Count > 0)
             Print("Order", $"{string.Join(", ", report.Order)} (likely)");
