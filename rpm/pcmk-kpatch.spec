@@ -192,6 +192,8 @@ fi
 %{_unitdir}/multi-user.target.wants/pcmk-kpatch-restore.service
 %{_unitdir}/pcmk-kpatch-metrics.service
 %{_unitdir}/pcmk-kpatch-metrics.timer
+%{_unitdir}/pcmk-kpatch-monthly.service
+%{_unitdir}/pcmk-kpatch-monthly.timer
 %{_unitdir}/pcmk-kpatch-check.service
 %{_unitdir}/pcmk-kpatch-check.timer
 %{_unitdir}/pcmk-kpatch-wake.path

@@ -108,6 +108,10 @@ public static partial class Catalogue
         "{node} stays out of the cluster, because its update is incomplete: {reason}",
         "fix that cause, and repeat the update. On {node}: pcmk-kpatch update --repair");
 
+    public static readonly IssueKind UpdateNoWindow = new(
+        "update.no-window", "no window limits reboots, so they would take place at any hour", "name one")
+    { Command = "pcs resource update kpatch reboot_window='second Sat 22:00-04:00'" };
+
     public static readonly IssueKind UpdateJournalLost = new(
         "update.journal-lost",
         "this node stays out of the cluster, because the journal of its update is lost, and that may be incomplete",

@@ -75,6 +75,9 @@ internal static partial class ManualPage
         .I @unitdir@/pcmk-kpatch-metrics.timer
         Writes the metrics for Prometheus every minute, if you enable it.
         .TP
+        .I @unitdir@/pcmk-kpatch-monthly.timer
+        Requests an update once a month, a day before its window, if you enable it.
+        .TP
         .I @unitdir@/kpatch.service.d/pcmk-kpatch.conf
         Keeps kpatch.service from loading a patch at boot that has crashed this node.
         .TP

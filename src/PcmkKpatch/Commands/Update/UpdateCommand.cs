@@ -25,10 +25,15 @@ internal sealed record UpdateWish(UpdateKind Kind)
 
     public bool AsJson { get; init; }
 
-    public DateTimeOffset? ReadTime(DateTimeOffset now, out string? error)
+    /// <summary>The window that the timer has chosen, in the place of --at.</summary>
+    public (DateTimeOffset From, DateTimeOffset? Until)? Window { get; init; }
+
+    public string By { get; init; } = Caller.Name;
+
+    public (DateTimeOffset From, DateTimeOffset? Until)? ReadTime(DateTimeOffset now, out string? error)
     {
         error = null;
-        return At is null ? null : TypedTime.Future(At, now, TimeZoneInfo.Local, out error);
+        return At is null ? Window : TypedTime.FutureRange(At, now, TimeZoneInfo.Local, out error);
     }
 
     /// <summary>That request is what this command has placed, or would have. "3d" counts from then.</summary>
@@ -36,7 +41,8 @@ internal sealed record UpdateWish(UpdateKind Kind)
         && request.Advisories.SequenceEqual(Advisories) && request.Cves.SequenceEqual(Cves)
         && request.Purpose == Purpose
         && (request.Kind == Kind || (request.Kind, Kind) is (UpdateKind.Approved, UpdateKind.All))
-        && request.At == ReadTime(request.Since, out var error) && error is null;
+        && ReadTime(request.Since, out var error) is var time && error is null
+        && (request.At, request.Until) == (time?.From, time?.Until);
 
     /// <summary>Says how far it is. With --json, the standard output only has the result.</summary>
     public void Say(string line) => (AsJson ? Console.Error : Console.Out).WriteLine(Terminal.Show(line));
@@ -56,7 +62,10 @@ internal static class UpdateCommand
     private static readonly Option<bool> s_json = Subcommand.Json();
 
     private static readonly Option<string?> s_at = Subcommand.Text(
-        "--at", "TIME", "Begin then, or in the first window after that: 2026-12-05T22:00 or 3d");
+        "--at", "TIME", "From then on: 2026-12-05T22:00 or 3d. Or only within: 'Sat 22:00-04:00'");
+
+    private static readonly Option<bool> s_monthly =
+        Subcommand.Flag("--monthly", "For the timer: once a month, a day before a window, and for that window");
 
     private static readonly Option<bool> s_catchUp =
         Subcommand.Flag("--catch-up", "Bring the nodes that are behind to the versions of the last update");
@@ -85,7 +94,7 @@ internal static class UpdateCommand
         Symbol[] ofRequest = [.. ofChoice, s_catchUp, s_undo, s_hook, s_reboot, s_at, s_reason, s_yes, s_wait, s_json];
         var command = new Subcommand(
             CommandGroup.Everyday, "update", "update the packages of all nodes, one node at a time",
-            [.. ofRequest, s_cancel, s_repair, s_packages], parsed => Execute(services, parsed))
+            [.. ofRequest, s_monthly, s_cancel, s_repair, s_packages], parsed => Execute(services, parsed))
         {
             Description = "Shows which packages dnf would install, which kernel would run, and what fails over, and "
                 + "asks. Then all nodes download and test their packages. If they agree on the versions, each node is "
@@ -97,12 +106,13 @@ internal static class UpdateCommand
         return command.Alone(s_cancel, [.. ofRequest, s_repair, s_packages]).Alone(s_repair, [.. ofRequest, s_packages])
             .Alone(s_security, s_hook, s_reboot, s_undo).Alone(s_undo, s_hook, s_reboot, s_advisories, s_cves)
             .Alone(s_catchUp, [.. ofChoice, s_undo, s_hook, s_reboot, s_packages])
-            .Alone(s_hook, s_advisories, s_cves, s_packages);
+            .Alone(s_hook, s_advisories, s_cves, s_packages)
+            .Alone(s_monthly, s_cancel, s_repair, s_undo, s_catchUp, s_at, s_reason, s_wait, s_json);
     }
 
     /// <summary>From now on, no configuration that you restore lets that request run (law 14).</summary>
-    public static void NoteWithdrawn(Services services, UpdateRequest request) =>
-        services.Preview((ports, _) => new UpdateMemory(ports, ThisHost.Now).NoteEnd(request, Caller.Name));
+    public static void NoteWithdrawn(Services services, UpdateRequest request, string by) =>
+        services.Preview((ports, _) => new UpdateMemory(ports, ThisHost.Now).NoteEnd(request, by));
 
     private static int Execute(Services services, ParseResult parsed)
     {
@@ -146,7 +156,9 @@ internal static class UpdateCommand
             Waits = parsed.GetValue(s_wait),
             AsJson = parsed.GetValue(s_json),
         };
-        return new UpdateRequester(services, new CibUpdates(), wish).Execute();
+        return parsed.GetValue(s_monthly)
+            ? MonthlyRequest.Execute(services, wish)
+            : new UpdateRequester(services, new CibUpdates(), wish).Execute();
     }
 
     private static int Cancel(Services services, CibUpdates updates)
@@ -155,7 +167,7 @@ internal static class UpdateCommand
         while (updates.Read() is { } request)
         {
             if (!request.IsUnreadable)
-                NoteWithdrawn(services, request);
+                NoteWithdrawn(services, request, Caller.Name);
             // A node may have deleted it since, because it has ended.
             if (!updates.Swap(request, null) && updates.Read()?.Id == request.Id)
                 continue;

@@ -188,7 +188,7 @@ internal sealed class UpdateFollower(Services services, IUpdates updates, Update
         if (refused.Kind != UpdateKind.Approved && updates.Swap(refused, null))
         {
             OperatorAction.Announce(Host, Event.UpdateWithdrawn, $"withdrawn, because {issue.Why}");
-            UpdateCommand.NoteWithdrawn(services, refused);
+            UpdateCommand.NoteWithdrawn(services, refused, wish.By);
         }
 
         return UpdateReport.Refuse(issue with { Remedy = "fix that, and type this command again" });

@@ -13,6 +13,9 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
 
     private UpdateFollower Follower => new(services, updates, wish);
 
+    /// <summary>Gets a refusal of the preview before it is printed.</summary>
+    public Action<Issue>? OnRefusal { get; init; }
+
     public int Execute()
     {
         try
@@ -39,7 +42,11 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
         if (earlier is { IsRefused: false } && (wish.Kind != UpdateKind.Undo || earlier.IsUndo || earlier.IsUnreadable))
             return FollowOther(earlier).Print(wish.AsJson);
         if (Propose(earlier, now, isNext: false, out var request) is var report && request is null)
+        {
+            OnRefusal?.Invoke(report.Issues[0]);
             return report.Print(wish.AsJson);
+        }
+
         if (wish is { AsJson: true, IsConfirmed: false })
             return report.Print(asJson: true);
         return wish.IsConfirmed || Confirmation.Ask(Console.Out)
@@ -71,6 +78,7 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
             var proposal = asked.GetAwaiter().GetResult();
             List<string> nodes = [.. offer.Nodes.OrderByDescending(node => node == draft.Failure?.Node)];
             draft = draft with { Kernel = proposal.Kernel, Nodes = nodes };
+            Require(draft.Until is null ? null : UpdateStatus.FindWhyNoRoom(draft, policy));
             proposal = offer.Complete(proposal, draft, policy);
             if (!wish.AsJson)
                 offer.Print(proposal, draft);
@@ -98,10 +106,11 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
             Advisories = wish.Advisories,
             Cves = wish.Cves,
             Purpose = wish.Purpose,
-            At = wish.ReadTime(now, out _),
+            At = wish.ReadTime(now, out _)?.From,
+            Until = wish.ReadTime(now, out _)?.Until,
             Kernel = "",
             Nodes = [],
-            By = Caller.Name,
+            By = wish.By,
             Since = now,
         };
         if (draft.AsksForHook)
@@ -164,10 +173,11 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
         }
 
         if (earlier is not null)
-            UpdateCommand.NoteWithdrawn(services, earlier);
+            UpdateCommand.NoteWithdrawn(services, earlier, wish.By);
         if (earlier is { IsRefused: false })
             OperatorAction.Announce(services.Host, Event.UpdateWithdrawn, $"replaced: {earlier.DescribeWithOrigin()}");
         var at = request.At is { } time ? $", for {TimeText.Utc(time)}" : "";
+        at += request.Until is { } end ? $" until {TimeText.Utc(end)}" : "";
         OperatorAction.Announce(services.Host, Event.UpdateRequested, $"requested: {request.Describe()}{at}");
         wish.Say("It is requested, and continues after Ctrl-C. The nodes get ready …");
         return Follower.Follow(request);
