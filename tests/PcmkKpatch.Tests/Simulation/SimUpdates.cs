@@ -37,12 +37,23 @@ internal sealed class SimUpdates(World world)
     }
 
     /// <summary>pcmk-kpatch update --yes.</summary>
-    public void Place(string kernel = SimKernel.NewerRelease, UpdateKind kind = default, TimeSpan? after = null)
+    public void Place(
+        string kernel = SimKernel.NewerRelease, UpdateKind kind = default, TimeSpan? after = null,
+        TimeSpan? lasts = null)
     {
         var request = CreateRequest(kernel, kind);
         (_lastUpdate, WasByHook) = (request.Id, request.AsksForHook);
-        Write(request with { At = request.Since + after });
+        Write(request with { At = request.Since + after, Until = request.Since + after + lasts });
     }
+
+    /// <summary>pcmk-kpatch update --monthly --yes, without a new kernel.</summary>
+    public void Place(MonthlyUpdate.Due due) => Write(CreateRequest(SimKernel.Release, UpdateKind.All) with
+    {
+        At = due.Start,
+        Until = due.End,
+        Purpose = due.Purpose,
+        By = MonthlyUpdate.Timer,
+    });
 
     /// <summary>pcmk-kpatch update --undo --yes.</summary>
     public void Undo(params string[] packages)

@@ -24,13 +24,20 @@ ELSEWHERE = {
     "pcmk-kpatch approve >approved.txt": ("test_approved.py", '["pcmk-kpatch", "approve"]'),
     "pcmk-kpatch expedite": ("test_approved.py", '["pcmk-kpatch", "expedite"]'),
     "pcmk-kpatch update --cancel": ("test_update_two_nodes.py", 'request("--cancel"'),
-    "pcmk-kpatch update --at 3d": ("test_undo.py", 'ask("--at", "3d"'),
+    "pcmk-kpatch update --at 3d --reason CHG1234": ("test_undo.py", 'ask("--at", "3d"'),
+    "pcmk-kpatch update --at 'Sat 22:00-04:00'": ("test_schedule.py", 'ask("--at"'),
+    "systemctl enable --now pcmk-kpatch-monthly.timer": ("test_schedule.py", "systemctl enable --now pcmk-kpatch-monthly.timer"),
+    "pcmk-kpatch expedite --now": ("test_schedule.py", "pcmk-kpatch expedite --now"),
+    "pcmk-kpatch update openssl 'samba*'": ("test_memory.py", 'ask("--cve"'),
+    "pcmk-kpatch quarantine --clear openssl openssl-libs": ("test_memory.py", '["left_open"].rpartition'),
+    "pcmk-kpatch update --catch-up": ("test_memory.py", "--catch-up"),
+    "pcmk-kpatch report --cve CVE-2024-1086": ("test_memory.py", '["pcmk-kpatch", "report", "--cve"'),
     "pcmk-kpatch update --yes --wait --json": ("test_undo.py", 'ask("--yes", "--wait"'),
     "pcmk-kpatch update --undo": ("test_undo.py", "paste_to_do"),
     "pcmk-kpatch update --undo postgresql-server": ("test_undo.py", 'ask("--undo", "app"'),
     "pcmk-kpatch update --repair": ("updates.py", "pcmk-kpatch update --repair"),
-    "pcs resource update kpatch patch=package window='Sun 02:00-05:00'": ("test_packages.py", "pcs resource update kpatch"),
-    "pcs resource create kpatch ocf:pcmk:kpatch patch=package window='Sun 02:00-05:00' clone": ("test_runbooks.py", "pcs resource create kpatch"),
+    "pcs resource update kpatch patch=package window='daily 02:00-05:00'": ("test_packages.py", "pcs resource update kpatch"),
+    "pcs resource create kpatch ocf:pcmk:kpatch patch=package window='daily 02:00-05:00' clone": ("test_runbooks.py", "pcs resource create kpatch"),
 }
 
 # Patterns of commands that cannot run on these nodes, and the reason.
@@ -133,7 +140,7 @@ def test_parameters_are_set_as_the_pages_do(rollout, typist):
             assert not value or name == "op" or f'"{value}"' in written, text
     lab.on(1, ["crm_resource", "--validate", "--resource", "kpatch"])
     # Use short delays. Turn off the check for recent fencing, because the tests reboot nodes.
-    lab.on(1, "pcs resource update kpatch window= timezone= blackout= drain= gate_command= drain_timeout= confirm_timeout= retry_delay=1s "
+    lab.on(1, "pcs resource update kpatch window= reboot_window= timezone= blackout= drain= gate_command= drain_timeout= confirm_timeout= retry_delay=1s "
               "hook= approved= min_age= soak=1s probation=0s gates=fencing.recent=off && pcs resource enable kpatch-clone", timeout=120)
     started(rollout)
     typist.type("pcmk-kpatch hold --clear --all")
