@@ -107,7 +107,7 @@ internal sealed class Subcommand : Command
     public static Argument<string[]> Words(string name, string help)
     {
         var argument = new Argument<string[]>(name) { Description = help, Arity = ArgumentArity.ZeroOrMore };
-        argument.Validators.Add(RefuseOptionAsValue);
+        argument.Validators.Add(result => RefuseOptionAsValue(result, "-"));
         return argument;
     }
 
@@ -142,13 +142,15 @@ internal sealed class Subcommand : Command
     };
 
     // An option in the place of a value means that the value was forgotten.
-    private static void RefuseOptionAsValue(SymbolResult result)
+    private static void RefuseOptionAsValue(SymbolResult result) => RefuseOptionAsValue(result, "--");
+
+    private static void RefuseOptionAsValue(SymbolResult result, string prefix)
     {
         foreach (var token in result.Tokens)
         {
             if (token.Value is "")
                 result.AddError("a value is empty");
-            else if (token.Value.StartsWith("--", StringComparison.Ordinal))
+            else if (token.Value.StartsWith(prefix, StringComparison.Ordinal))
                 result.AddError($"expected a value but found the option '{token.Value}'");
         }
     }
