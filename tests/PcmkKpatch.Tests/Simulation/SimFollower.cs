@@ -71,7 +71,7 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
         LastAdvice = $"{here}: {advice.Summary}. To do: {Step.Join(advice.Steps)}";
         world.Trace.Note(world.Now, "admin", "status on", LastAdvice);
         WaitsForRun = advice.WhatToDo is null && seen.Token?.State == TokenState.Held;
-        foreach (var step in WaitsForRun ? [] : advice.Steps)
+        foreach (var step in WaitsForRun && !advice.IsUnknown ? [] : advice.Steps)
         {
             world.Laws.Mark($"step {step.GetType().Name}");
             if (Take(step, here, seen, sentBy) is { } refusal)
@@ -136,6 +136,12 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
             return Admin.Updates.Repair(node);
         if (kind == Catalogue.UpdateJournalLost)
             return Do(() => Admin.Updates.RepairByHand(node));
+        if (kind == Catalogue.ChangeFailing)
+        {
+            world.Nodes.ForEach(one => one.Restarts.Clear());
+            return Do(Admin.RepairResources);
+        }
+
         if (kind == Catalogue.TokenUpdate)
             return Do(() => Follow(node, sentBy: here));
         if (kind == Catalogue.ClusterMemberOffline || kind == Catalogue.ClusterIsolated)

@@ -18,7 +18,14 @@ public sealed partial class Adviser
         if (!IsAtRest || (_seen.Update is { } request && request.Id != watch?.Last.Update))
             return null;
         if (_seen.FailingService is { } failing)
-            return new(failing.Why, ListStepsBack(watch!)) { ExplainsOutage = true };
+        {
+            const string Otherwise = "otherwise, fix the service. Then \"pcs resource cleanup\" ends this advice";
+            var back = ListStepsBack(watch!);
+            if (back is [Step.Look only])
+                back = [only with { Instead = new Step.Fix(Otherwise, failing.Id, null) }];
+            return new(failing.Why, back) { ExplainsOutage = true };
+        }
+
         foreach (var (node, crashes) in _seen.FindCrashes().Where(one => !_seen.Resumed.Contains(one.Crashes.Id)))
         {
             var isChanged = watch?.Precedes(node, crashes) == true;
