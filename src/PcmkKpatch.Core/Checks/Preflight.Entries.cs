@@ -129,7 +129,7 @@ public sealed partial record Preflight
 
     // With debug-start, you have asked for this node.
     private IEnumerable<Issue> CheckRefuge() => Patch is not null && Drain == DrainMode.None && !Ports.Host.IsDebugStart
-        ? FleetChecks.CheckRefuge(Patch, Cluster, Policy.NodeOrder())
+        ? FleetChecks.CheckRefuge(Patch, Reports, Policy.NodeOrder())
         : [];
 
     // An undo is often the answer to such a failure, and a rehearsal judges no service.

@@ -39,13 +39,14 @@ public static class FleetChecks
 
     /// <summary>
     /// With drain=none, a node without services is the refuge of the others (law 12). So it waits for them, however
-    /// long that takes.
+    /// long that takes. But not for one that only waits for a reboot.
     /// </summary>
-    public static IEnumerable<Issue> CheckRefuge(PatchModule module, ClusterView view, Order order)
+    public static IEnumerable<Issue> CheckRefuge(PatchModule module, NodeReports reports, Order order)
     {
-        var services = ServiceMap.Of(view);
+        var (view, services) = (reports.View, ServiceMap.Of(reports.View));
         var busy = view.FindOthersInService().Where(node => services.On(node.Name).Count > 0)
             .Where(node => module.IsMissingOn(node) && NodeState.Parse(node.State).IsDue != false)
+            .Where(node => reports.Of(node.Name)?.Due?.HasFlag(DueKinds.Patch) != false)
             .Select(node => node.Name).Where(node => order.First([node, view.LocalNode]) != view.LocalNode).ToList();
         if (busy.Count > 0 && services.On(view.LocalNode).Count == 0)
             yield return Catalogue.FleetRefuge.With(view.LocalNode, busy);

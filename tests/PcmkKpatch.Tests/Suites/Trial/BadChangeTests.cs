@@ -87,6 +87,17 @@ public sealed partial class BadChangeTests
     }
 
     [Test]
+    public void without_a_drain_an_idle_node_does_not_wait_for_one_that_only_waits_for_its_reboot()
+    {
+        var policy = s_policy with { Drain = DrainMode.None, Reboot = KernelReboot.Yes, RebootWindow = "last Sat" };
+        var (story, bad) = Begin(nodes: 3, Change.Patch, "nothing", Harm.Crash, seconds: 0, policy);
+        story.B.Disk.Installed = null;
+        story.B.Disk.Boot.SetDefault(SimKernel.NewerRelease);
+
+        story.Until(() => bad.IsOn(story.World.Nodes[2]), "the idle node has it", s_long);
+    }
+
+    [Test]
     public void without_a_drain_the_pause_waits_for_a_monitor_that_cannot_be_run_by_hand()
     {
         var policy = s_policy with { Drain = DrainMode.None, Order = "nodeb" };
