@@ -136,6 +136,8 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
             return Admin.Updates.Repair(node);
         if (kind == Catalogue.UpdateJournalLost)
             return Do(() => Admin.Updates.RepairByHand(node));
+        if (kind == Catalogue.ChangeTakenBack)
+            return Do(() => Admin.Updates.Allow(here));
         if (kind == Catalogue.ChangeFailing)
         {
             world.Nodes.ForEach(one => one.Restarts.Clear());

@@ -97,6 +97,11 @@ internal sealed class SimUpdates(World world)
     /// <summary>pcmk-kpatch update --cancel.</summary>
     public void Cancel() => Write(null);
 
+    /// <summary>pcmk-kpatch quarantine --clear, for the versions.</summary>
+    public void Allow(SimNode here) =>
+        new UpdateMemory(new SimPorts(world, here) { IsReliable = true }.All, () => world.MomentOn(here))
+            .Allow(_ => true);
+
     /// <summary>pcmk-kpatch update --repair. Returns why it refuses, or null.</summary>
     public string? Repair(SimNode node)
     {

@@ -13,10 +13,11 @@ internal sealed class ReportSaysEnough(World world) : Law(world)
     public override void Loading(SimNode node, PatchModule module) =>
         _loaded[node] = (node.BootId, new(module.Release, module.Name));
 
-    // The kernel has refused it. If it has that patch later, an administrator has loaded it.
+    // The kernel has refused it, or it was reversed. If it has that patch later, an administrator has loaded it.
     public override void Journalled(SimNode node, Run run)
     {
-        if (run is { Phase: Phase.Unstandby, Patch: { } patch } && node.Kernel.View().Patch(patch.Name) is null)
+        if (run is { Phase: Phase.Unstandby or Phase.Release, Patch: { } patch }
+            && node.Kernel.View().Patch(patch.Name) is null)
             _loaded.Remove(node);
     }
 
