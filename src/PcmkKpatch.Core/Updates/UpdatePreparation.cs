@@ -50,7 +50,7 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
             return false;
         var result = request.HasBegun
             ? $"Only {string.Join(", ", request.Done)} got it. To update the others: pcmk-kpatch update"
-            : "No node was updated";
+            : "No node has completed it";
         var why = $"lapsed at {TimeText.Utc(end)}: {request.DescribeWithOrigin()}. {result}";
         ports.Updates.Announce(new(Event.UpdateWithdrawn, Node, why), policy);
         _ = Memory.NoteEnd(request, withdrawnBy: Node);

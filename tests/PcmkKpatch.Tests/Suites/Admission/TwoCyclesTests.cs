@@ -76,7 +76,7 @@ public sealed class TwoCyclesTests
         story.World.Run(s_while);
 
         Assert.That((story.World.Admin.Updates.Request, Boots(story)), Is.EqualTo(((UpdateRequest?)null, "1 2 1")));
-        Assert.That(Withdrawals(story).Single(), Does.StartWith("lapsed").And.EndWith("No node was updated"));
+        Assert.That(Withdrawals(story).Single(), Does.StartWith("lapsed").And.EndWith("No node has completed it"));
     }
 
     [TestCase("", "2 1 1")]
