@@ -1,4 +1,4 @@
-namespace PcmkKpatch.Core.Approved;
+namespace PcmkKpatch.Core.Runs;
 
 /// <summary>The patch that you have told not to wait for a window.</summary>
 /// <param name="Build">Its build id.</param>
