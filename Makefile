@@ -188,7 +188,7 @@ unit test test-all qualify soak replay pairs: export DOTNET_GCgen0size := 400000
 # again, so TC_CallCountingDelayMs turns this delay off.
 unit: ## run all unit tests with a part of the simulated clusters; takes a few minutes
 	@dotnet build tests/PcmkKpatch.Tests -c Release --nologo -v quiet
-	@PCMK_KPATCH_WORLDS=60 PCMK_KPATCH_EVERY=360 DOTNET_TC_CallCountingDelayMs=0 \
+	@PCMK_KPATCH_WORLDS=60 PCMK_KPATCH_EVERY=480 DOTNET_TC_CallCountingDelayMs=0 \
 	    dotnet tests/PcmkKpatch.Tests/bin/Release/net11.0/PcmkKpatch.Tests.dll --settings tests/nunit.runsettings --filter 'TestCategory!=Tool'
 
 test: ## run some tests of each kind, also on real clusters; the last line is the summary

@@ -83,7 +83,7 @@ def tools_of(release: str) -> tuple:
 
 
 # The same as in `make unit`.
-SOME_WORLDS = {"PCMK_KPATCH_WORLDS": "60", "PCMK_KPATCH_EVERY": "360", "DOTNET_TC_CallCountingDelayMs": "0"}
+SOME_WORLDS = {"PCMK_KPATCH_WORLDS": "60", "PCMK_KPATCH_EVERY": "480", "DOTNET_TC_CallCountingDelayMs": "0"}
 
 # The category Tool has no tests, but the tools for `make soak` and `make replay`.
 PROGRAMS = (
