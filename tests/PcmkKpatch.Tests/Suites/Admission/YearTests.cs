@@ -66,6 +66,8 @@ public sealed class YearTests
     // No rollout begins without that node, so no patch is published meanwhile.
     private void PlayOutage(SimNode node, int hours)
     {
+        // A probation counts by the uptime, which does not jump.
+        _world.Run(_world.Policy.Probation + TimeSpan.FromMinutes(1));
         node.StaysDown = true;
         node.PowerOff("its hardware");
         for (var hour = 0; hour < hours; hour++)
