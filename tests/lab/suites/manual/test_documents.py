@@ -43,6 +43,7 @@ ELSEWHERE = {
 # Patterns of commands that cannot run on these nodes, and the reason.
 NOT_HERE = {
     r"dnf install \./pcmk-kpatch-.*\.rpm": "make check-rpm runs dnf in a separate root",
+    r"dnf history( undo NUMBER)?": "these nodes have made no update; the commands are dnf's own",
     r"dnf builddep .*": "tests/package/check-srpm rebuilds the source RPM in a separate root",
     r"crm .*": "test_crmsh.py runs all commands of that section",
     r"dnf remove pcmk-kpatch": "make check-rpm runs dnf in a separate root",
