@@ -31,7 +31,7 @@ public sealed partial class Adviser
     private static Advice AboutJoiningNode(string name) => new(
         $"{name} is joining the cluster; it finishes its own run", FollowRemedy(Catalogue.ClusterPending.With(name)));
 
-    private Advice AboutAbsentHolder(Token token, string name, NodeView? holder)
+    private static Advice AboutAbsentHolder(Token token, string name, NodeView? holder)
     {
         var start = new Step.Start(name) { Instead = new Step.Release($"if {name} will never come back") };
         return holder switch
@@ -45,10 +45,6 @@ public sealed partial class Adviser
             _ when token.State == TokenState.Parked => new(
                 $"{name} is down. It was parked: {token.Reason}",
                 start with { Words = $"if you have rebooted it, wait until it is back. Otherwise {start.Words}" }),
-            // An old configuration may have brought back the token from before the node left for its update.
-            _ when _seen.Update?.IsOpenOn(name) == true => new(
-                $"{name} is down during its run",
-                [new Step.AskOn(name) { Words = $"if {name} runs, see there whether its update needs you" }, start]),
             // It crashed, or you rebooted it, or you stopped the cluster there.
             _ => new($"{name} is down during its run", start),
         };
