@@ -84,6 +84,8 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
         return true;
     }
 
+    private static bool IsKeptOut(SimNode node) => node.PoweredOn && node.Packages.IsClusterBlocked;
+
     private static string? Do(Action action)
     {
         action();
@@ -110,6 +112,7 @@ internal sealed class SimFollower(World world, Func<Situation, Advice> advise)
         Step.StartWorker => Do(here.Worker.Start),
         Step.BootFormerKernel boot => BootFormerKernel(world[boot.Node]),
         Step.Reboot reboot => Do(() => Reboot(reboot.IsHere ? here : world[reboot.Node])),
+        Step.Start { Instead: Step.AskOn ask } when IsKeptOut(world[ask.Node]) => Take(ask, here, seen, sentBy),
         Step.Start start => Do(() => Start(world[start.Node])),
         Step.Standby standby => Do(() => Admin.StandbyAsAdvised(world[standby.Node])),
         Step.Unstandby standby => Do(() => Admin.StandbyOff(world[standby.Node])),

@@ -33,7 +33,13 @@ public sealed partial class Adviser
 
     private static Advice AboutAbsentHolder(Token token, string name, NodeView? holder)
     {
-        var start = new Step.Start(name) { Instead = new Step.Release($"if {name} will never come back") };
+        // A node that is half updated does not join, and an old configuration may hide that this run is an update.
+        var ask = new Step.AskOn(name)
+        {
+            Words = $"if that has no effect, run on {name}",
+            Instead = new Step.Release($"if {name} will never come back"),
+        };
+        var start = new Step.Start(name) { Instead = ask };
         return holder switch
         {
             null => new(
