@@ -6,6 +6,7 @@
     attrd_updater: publish and delete our attributes            a_rollout, keep_off
     crm_attribute, cibadmin: set and delete a hold              a_hold
     cibadmin: delete a request, or a token of its own           a_rehearsal_and_an_update
+    cibadmin: add to the log of updates                         a_rehearsal_and_an_update
     crm_resource --cleanup of our agent                         a_failed_trial
     attrd_updater: set and delete our fail counts               a_failed_trial, and the tests of bans
     cibadmin: create, clear and delete a quarantine             release
@@ -168,7 +169,9 @@ def test_a_rehearsal_and_an_update(changes):
     shown = changes.request("--yes")
     assert shown.ok and changes.is_requested() and re.search(r"^Trial +node1 carries (.|\n)*^Takes ", shown.stdout, re.M)
     lab.on(1, "pcmk-kpatch update --cancel && pcmk-kpatch hold --clear --all")
-    assert difference(changes) == ([], []) and ours(lab) == {**properties, "pcmk-kpatch-token": "free"}
+    left = ours(lab)
+    assert " withdrawn=root " in left.pop("pcmk-kpatch-update-log")
+    assert difference(changes) == ([], []) and left == {**properties, "pcmk-kpatch-token": "free"}
 
 
 def test_a_failed_trial_leaves_all_real_failures(changes):
