@@ -80,22 +80,30 @@ internal static class Tool
     public static IReadOnlyDictionary<string, string> EnvironmentWith(IReadOnlyDictionary<string, string>? more) =>
         new Dictionary<string, string>(more ?? new Dictionary<string, string>(), StringComparer.Ordinal)
         {
-            ["LC_ALL"] = "C",
+            // With "C", Python 3.6 and Pacemaker's tools fail on the first letter that is not ASCII.
+            ["LC_ALL"] = "C.UTF-8",
             ["PATH"] = SearchPath,
         };
 
     /// <summary>Runs a tool and returns its answer, whatever the exit code is.</summary>
+    /// <param name="name">The tool.</param>
+    /// <param name="arguments">Its arguments.</param>
+    /// <param name="deadline">Null for the usual one.</param>
+    /// <param name="environment">More variables.</param>
+    /// <param name="input">Its standard input.</param>
+    /// <param name="outputFile">Gets its standard output instead of the answer.</param>
     /// <exception cref="ToolFailedException">It is not installed, too slow, killed, or prints without end.</exception>
     public static ToolAnswer TryRun(
         string name, IReadOnlyList<string> arguments, TimeSpan? deadline = null,
-        IReadOnlyDictionary<string, string>? environment = null, string? input = null)
+        IReadOnlyDictionary<string, string>? environment = null, string? input = null, string? outputFile = null)
     {
         var limit = deadline ?? s_usualDeadline;
         using var clock = new CancellationTokenSource(limit);
         MemoryStream output = new(), errors = new();
         var command = Describe(name, arguments, environment)
             .WithStandardInputPipe(input is null ? PipeSource.Null : PipeSource.FromString(input, Encoding.UTF8))
-            .WithStandardOutputPipe(Bounded(output, clock)).WithStandardErrorPipe(Bounded(errors, clock));
+            .WithStandardOutputPipe(outputFile is null ? Bounded(output, clock) : PipeTarget.ToFile(outputFile))
+            .WithStandardErrorPipe(Bounded(errors, clock));
         ToolFailedException Failure(int? exitCode, string why, bool tooSlow = false) =>
             new(CommandLine(name, arguments), exitCode, why) { TooSlow = tooSlow };
         try

@@ -71,7 +71,7 @@ internal static class TransactionScript
         var (log, exitCode) = (folder.LogOf(attempt).AsWord(), folder.ExitCodeOf(attempt).AsWord());
         return $"""
             # Written by pcmk-kpatch for pcmk-kpatch-update.service. It only runs once.
-            export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
+            export LC_ALL=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin
             set -o noclobber
             exec >{log} 2>&1 </dev/null
             sync --file-system {log} || exit

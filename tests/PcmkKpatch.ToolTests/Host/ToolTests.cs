@@ -90,7 +90,7 @@ internal sealed class ToolTests
         Environment.SetEnvironmentVariable("LC_ALL", "de_DE.UTF-8");
         try
         {
-            Assert.That(Sh("echo $LC_ALL $PATH").Output, Is.EqualTo("C /usr/sbin:/usr/bin:/sbin:/bin\n"));
+            Assert.That(Sh("echo $LC_ALL $PATH").Output, Is.EqualTo("C.UTF-8 /usr/sbin:/usr/bin:/sbin:/bin\n"));
         }
         finally
         {
@@ -122,7 +122,7 @@ internal sealed class ToolTests
             Environment.CurrentDirectory = _folder.Path;
             // env does not show variables that the shell sets but does not export.
             Assert.That(Tool.Run("env", []).Split('\n', StringSplitOptions.RemoveEmptyEntries),
-                Is.EquivalentTo((string[])["LC_ALL=C", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "CIB_file=/tmp/evil"]));
+                Is.EquivalentTo(["LC_ALL=C.UTF-8", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "CIB_file=/tmp/evil"]));
             Assert.That(Tool.Run("pwd", []), Is.EqualTo("/\n"));
         }
         finally
