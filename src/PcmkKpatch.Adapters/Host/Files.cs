@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Mono.Unix.Native;
 
@@ -59,7 +58,7 @@ internal static class Files
 
     /// <summary>Creates a file for root. Fails if anything with that name exists, also a link.</summary>
     public static void WriteNew(string path, string text) =>
-        Create(path, Encoding.UTF8.GetBytes(text), ForRoot, durable: true);
+        Create(path, [Encoding.UTF8.GetBytes(text)], ForRoot, durable: true);
 
     /// <summary>Appends to a file for root, and creates it if necessary.</summary>
     public static void Append(string path, string text)
@@ -81,18 +80,25 @@ internal static class Files
     /// </summary>
     public static void Copy(string from, string to, UnixFileMode mode)
     {
-        byte[] content;
         try
         {
-            content = ReadBytes(from);
+            using var source = OpenLimited(from);
+            _ = Syscall.unlink(to);
+            Create(to, ReadParts(source), mode, durable: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new ToolFailedException(from, null, e.Message);
         }
+    }
 
-        _ = Syscall.unlink(to);
-        Create(to, content, mode, durable: true);
+    /// <summary>Both have the same bytes.</summary>
+    /// <exception cref="IOException">One cannot be read.</exception>
+    public static bool AreEqual(string one, string other)
+    {
+        using FileStream first = OpenLimited(one), second = OpenLimited(other);
+        return first.Length == second.Length
+            && ReadParts(first).Zip(ReadParts(second)).All(pair => pair.First.Span.SequenceEqual(pair.Second.Span));
     }
 
     /// <summary>Renames a file within its folder, durably.</summary>
@@ -241,7 +247,7 @@ internal static class Files
             bytes.Write(buffer, 0, length);
         }
 
-        throw new IOException($"it is larger than the limit of {largest / MiB} MiB");
+        throw TooLarge(largest);
     }
 
     private static string TemporaryOf(string path) => $"{path}.{Environment.ProcessId}";
@@ -251,7 +257,7 @@ internal static class Files
     {
         // Left by a crash, or put there by the folder's owner. Never write through it.
         _ = Syscall.unlink(temporary);
-        Create(temporary, content, mode, durable);
+        Create(temporary, [content.ToArray()], mode, durable);
         if (Syscall.rename(temporary, path) == 0)
             return;
         var errno = Stdlib.GetLastError();
@@ -259,18 +265,43 @@ internal static class Files
         throw Posix.Failed(path, errno);
     }
 
-    private static void Create(string path, ReadOnlySpan<byte> content, UnixFileMode mode, bool durable)
+    private static FileStream OpenLimited(string path)
+    {
+        var file = Open(path);
+        if (file.Length <= LargestFile)
+            return file;
+        file.Dispose();
+        throw TooLarge(LargestFile);
+    }
+
+    private static IOException TooLarge(int largest) => new($"it is larger than the limit of {largest / MiB} MiB");
+
+    // A live patch may not fit into the memory that this process is allowed.
+    private static IEnumerable<ReadOnlyMemory<byte>> ReadParts(Stream file)
+    {
+        var buffer = new byte[16 * Page];
+        while (file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) is > 0 and var length)
+            yield return buffer.AsMemory(0, length);
+    }
+
+    private static void Create(string path, IEnumerable<ReadOnlyMemory<byte>> parts, UnixFileMode mode, bool durable)
     {
         var fd = Posix.Open(path, OpenFlags.O_WRONLY | OpenFlags.O_CREAT | OpenFlags.O_EXCL, mode);
         try
         {
-            Posix.WriteAt(fd, path, 0, content);
+            var offset = 0L;
+            foreach (var part in parts)
+            {
+                Posix.WriteAt(fd, path, offset, part.Span);
+                offset += part.Length;
+            }
+
             // The umask of this process may have taken rights away.
             _ = Syscall.fchmod(fd, (FilePermissions)mode);
             if (durable)
                 Posix.Sync(fd, path);
         }
-        catch (ToolFailedException)
+        catch (Exception e) when (e is ToolFailedException or IOException)
         {
             // An incomplete file is useless, and wastes space on a full disk.
             _ = Syscall.unlink(path);
@@ -295,59 +326,3 @@ internal static class Files
 /// <summary>Parses a table. Returns null and an error if the text is invalid.</summary>
 internal delegate T? TableParser<T>(string text, out string? error)
     where T : class;
-
-/// <summary>
-/// A temporary folder for root. Disposing deletes it with its content. If a process was killed, the next new folder or
-/// the next boot removes what it left.
-/// </summary>
-internal sealed class ScratchFolder : IDisposable
-{
-    private readonly string _path;
-
-    /// <exception cref="ToolFailedException">The folder cannot be created.</exception>
-    public ScratchFolder()
-    {
-        _path = $"{Paths.Scratch}{Environment.ProcessId}-{Guid.NewGuid():N}";
-        try
-        {
-            RootOnly.CreateFolder(Paths.Runtime);
-            var folders = Directory.GetDirectories(Paths.Runtime, Path.GetFileName(Paths.Scratch) + "*");
-            foreach (var leftover in folders.Where(IsLeftover))
-                Remove(leftover);
-            RootOnly.CreateFolder(_path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new ToolFailedException(_path, null, e.Message);
-        }
-    }
-
-    /// <summary>The path of a file in this folder.</summary>
-    public string At(string name) => Path.Combine(_path, name);
-
-    /// <exception cref="ToolFailedException">The folder cannot be deleted.</exception>
-    public void Dispose() => Remove(_path);
-
-    private static void Remove(string folder)
-    {
-        try
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-        catch (DirectoryNotFoundException)
-        {
-            // Another process removed it at the same moment.
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new ToolFailedException(folder, null, e.Message);
-        }
-    }
-
-    private static bool IsLeftover(string folder)
-    {
-        var owner = folder[Paths.Scratch.Length..].Split('-')[0];
-        var isProcess = int.TryParse(owner, NumberStyles.None, CultureInfo.InvariantCulture, out var process);
-        return !isProcess || !Directory.Exists($"/proc/{process}");
-    }
-}

@@ -169,8 +169,8 @@ internal sealed class BootFolder : IBootStore
     // If the patch itself was removed, nothing can be a copy of it. Then copying it fails and says so.
     private static bool IsCopy(PatchModule module, string path) => path == module.Path || AreEqual(path, module.Path);
 
-    private static bool AreEqual(string path, string other) => File.Exists(path) && File.Exists(other)
-        && Files.ReadBytes(path).AsSpan().SequenceEqual(Files.ReadBytes(other));
+    private static bool AreEqual(string path, string other) =>
+        File.Exists(path) && File.Exists(other) && Files.AreEqual(path, other);
 }
 
 /// <summary>

@@ -96,12 +96,9 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         }
     }
 
-    /// <summary>The module in a package that was downloaded.</summary>
-    public static byte[] ReadContent(PatchModule patch)
-    {
-        using var folder = new ScratchFolder();
-        return PackageFile.Extract(FileOf(patch.Package!), patch.Path, folder.At("archive"));
-    }
+    /// <summary>Extracts the module of a package that was downloaded, and returns its file.</summary>
+    public static string Extract(PatchModule patch, ScratchFolder folder) =>
+        PackageFile.Extract(FileOf(patch.Package!), patch.Path, folder);
 
     private static PackageAnswer? Last(string release) =>
         PackageAnswer.Read(Paths.Package) is { } answer && answer.Kernel == release ? answer : null;
@@ -221,9 +218,7 @@ internal sealed class Packages(ILogger log, Func<TimeSpan> uptime) : IPackages
         if (Path.GetDirectoryName(path) != folder)
             return Unusable($"holds {path}, which is not in {folder}");
 
-        using var scratch = new ScratchFolder();
-        using var module = new MemoryStream(PackageFile.Extract(file, path, scratch.At("archive")));
-        return ModuleReader.Read(module, path) switch
+        return PackageFile.ReadModule(file, path) switch
         {
             PatchChoice.Found found => answer with { Module = found.Module with { Package = package.ToString() } },
             PatchChoice.Unusable bad => answer with { Issue = bad.Why with { Why = $"{package}: {bad.Why.Why}" } },

@@ -17,7 +17,7 @@ internal sealed class PatchCopies : IPatchCopies
         if (!File.Exists(module.Path))
             return false;
         // A signature does not change the build id, so compare all of it.
-        if (File.Exists(copy) && Files.ReadBytes(copy).AsSpan().SequenceEqual(Files.ReadBytes(module.Path)))
+        if (File.Exists(copy) && Files.AreEqual(copy, module.Path))
             return true;
         foreach (var path in (string[])[Paths.State, Paths.Patches, folder])
             RootOnly.CreateFolder(path);

@@ -13,18 +13,27 @@ internal static class PackageFile
         return [.. paths.Where(path => path[0] == '/' && PatchFolders.IsModule(path))];
     }
 
-    /// <summary>Extracts one of its files.</summary>
-    /// <param name="archive">A new file for cpio to read.</param>
-    public static byte[] Extract(string file, string path, string archive)
+    /// <summary>Reads one of its modules. Its path stays the one that it has when it is installed.</summary>
+    public static PatchChoice ReadModule(string file, string path)
     {
-        File.WriteAllBytes(archive, Read("rpm2cpio", file));
-        return Read("cpio", "--quiet", "--extract", "--to-stdout", $"--file={archive}", $".{path}");
+        using var scratch = new ScratchFolder();
+        using var module = Files.Open(Extract(file, path, scratch));
+        return ModuleReader.Read(module, path);
     }
 
-    private static byte[] Read(string tool, params string[] arguments)
+    /// <summary>Extracts one of its files into that folder, and returns where it is.</summary>
+    public static string Extract(string file, string path, ScratchFolder folder)
     {
-        var answer = Tool.TryRun(tool, arguments);
-        return answer.ExitCode == 0 ? answer.Bytes.ToArray() : throw Tool.Failed(tool, arguments, answer);
+        var (archive, target) = (folder.At("archive"), folder.At(Path.GetFileName(path)));
+        Write(archive, "rpm2cpio", file);
+        Write(target, "cpio", "--quiet", "--extract", "--to-stdout", $"--file={archive}", $".{path}");
+        return target;
+    }
+
+    private static void Write(string target, string tool, params string[] arguments)
+    {
+        if (Tool.TryRun(tool, arguments, outputFile: target) is { ExitCode: not 0 } answer)
+            throw Tool.Failed(tool, arguments, answer);
     }
 }
 

@@ -79,7 +79,8 @@ internal sealed class UpdateDownload(string node, Approval? approved = null, Pas
                     .Intersect(preview.Changes.Where(change => change.From is null).Select(change => change.New!)),
             ],
             InForce = running.InForce,
-            Patch = wanted.Where(one => InstalledPackage.IsLivePatch(one.Name)).Select(ReadPatch).FirstOrDefault(),
+            Patch = wanted.Where(one => InstalledPackage.IsLivePatch(one.Name))
+                .Select(one => ReadPatch(one, DownloadFolder.PathOf(one))).FirstOrDefault(),
         };
         prepared = prepared with { Changes = DownloadFolder.Test(prepared) };
         // dnf may skip a package and succeed. And the list is what the node is verified with.
@@ -96,16 +97,14 @@ internal sealed class UpdateDownload(string node, Approval? approved = null, Pas
         return preview;
     }
 
-    // Null if the package is still empty.
-    private static PatchModule? ReadPatch(InstalledPackage package)
+    /// <summary>The live patch in the file of that package. Null if the package is still empty.</summary>
+    public static PatchModule? ReadPatch(InstalledPackage package, string file)
     {
-        var (name, file) = (PackageId.Of(package).ToString(), DownloadFolder.PathOf(package));
+        var name = PackageId.Of(package).ToString();
         var modules = PackageFile.Modules(file);
         if (modules is not [var path])
             return modules.Count == 0 ? null : throw new FormatException($"{name} holds more than one kernel module");
-        using var scratch = new ScratchFolder();
-        using var module = new MemoryStream(PackageFile.Extract(file, path, scratch.At("archive")));
-        return ModuleReader.Read(module, path) is var choice && choice is PatchChoice.Found found
+        return PackageFile.ReadModule(file, path) is var choice && choice is PatchChoice.Found found
             ? found.Module with { Package = name }
             : throw new FormatException($"{name}: {(choice as PatchChoice.Unusable)?.Why}");
     }

@@ -31,15 +31,15 @@ internal sealed class Candidates(string root = Paths.Candidates) : ICandidates
 
     public void Keep(PatchModule patch) => Guard(() =>
     {
-        var content = patch.Package is null ? Files.ReadBytes(patch.Path) : Packages.ReadContent(patch);
-        using var stream = new MemoryStream(content);
-        return ModuleReader.Read(stream, patch.Path) is PatchChoice.Found(var copy) && copy.IsBuild(patch.BuildId)
-            && Write(patch.BuildId, Path.GetFileName(patch.Path), content);
+        using var scratch = patch.Package is null ? null : new ScratchFolder();
+        var file = scratch is null ? patch.Path : Packages.Extract(patch, scratch);
+        return SysKernel.Open(file) is PatchChoice.Found(var copy) && copy.IsBuild(patch.BuildId)
+            && Write(patch.BuildId, Path.GetFileName(file), path => Files.Copy(file, path, Files.ForRoot));
     });
 
     public void Keep(Approval approval)
     {
-        Guard(() => Write(approval.Digest, ApprovedFile, Encoding.UTF8.GetBytes(approval.Text)));
+        Guard(() => Write(approval.Digest, ApprovedFile, path => Files.WriteNew(path, approval.Text)));
         // The next self-check finds out what this file would install.
         Files.Delete(Paths.SelfChecked);
     }
@@ -87,13 +87,13 @@ internal sealed class Candidates(string root = Paths.Candidates) : ICandidates
         return true;
     }
 
-    private bool Write(string id, string name, byte[] content)
+    private bool Write(string id, string name, Action<string> write)
     {
         var folder = FolderOf(id);
         Delete(folder);
         RootOnly.CreateFolder(root);
         RootOnly.CreateFolder(folder);
-        Files.WriteDurably(Path.Combine(folder, name), content);
+        write(Path.Combine(folder, name));
         Files.WriteDurably(Path.Combine(folder, Seen), Encoding.UTF8.GetBytes($"{Now:O}\n"));
         Posix.SyncFolder(root);
         return true;
