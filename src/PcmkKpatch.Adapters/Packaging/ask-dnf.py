@@ -5,6 +5,7 @@ It must run with Python 3.6 and dnf 4.4.2, which RHEL 8.4 has."""
 
 import contextlib
 import json
+import logging
 import os
 import re
 import sys
@@ -12,8 +13,10 @@ import time
 from typing import Any, Dict, Iterable, List, Optional, Set, Tuple
 
 import dnf  # type: ignore[import]
+import dnf.cli.cli  # type: ignore[import]
 import hawkey  # type: ignore[import]
 import libdnf  # type: ignore[import]
+import rpm  # type: ignore[import]
 
 Json = Dict[str, Any]
 Key = Tuple[str, str, str]
@@ -36,6 +39,24 @@ def provided(package: Any, name: str) -> List[str]:
     return [text[len(name) + 3:] for text in map(str, package.provides) if text.startswith(name + " = ")]
 
 
+class Log(logging.Handler):
+    """If a plugin crashes, dnf only logs that, and continues without it: for example, without your version locks."""
+
+    def __init__(self) -> None:
+        super().__init__(logging.ERROR)
+        self.errors: List[str] = []
+        logging.getLogger("dnf").addHandler(self)
+
+    def emit(self, record: logging.LogRecord) -> None:
+        lines = record.getMessage().strip().splitlines() or [""]
+        plugin = re.findall(r"dnf-plugins/([\w-]+)\.py", "".join(lines))
+        self.errors.append("its plugin {} has crashed: {}".format(plugin[0], lines[-1]) if plugin else lines[-1])
+
+    def require_clean(self) -> None:
+        if self.errors:
+            raise dnf.exceptions.Error(self.errors[0])
+
+
 class View:
     def __init__(self, base: Any, options: List[str]) -> None:
         """Sets dnf up as its command line does."""
@@ -46,10 +67,15 @@ class View:
         conf.exit_on_lock = "--exit-on-lock" in options
         # Otherwise dnf notes each download, and deletes it after the next transaction.
         conf.keepcache = True
+        # dnf reads the flags only once, and a plugin may make it do that.
+        conf.tsflags = [*conf.tsflags, "test"]
         if "--disableexcludes" in options:
             conf.disable_excludes = ["all"]
+        # Some plugins need the command line, and ask it what the command does.
+        cli = dnf.cli.cli.Cli(base)
+        cli.demands.resolving = cli.demands.sack_activation = cli.demands.available_repos = cli.demands.root_user = True
         # The plugin kpatch would add a live patch, and hide the kernels without one.
-        base.init_plugins(disabled_glob=["kpatch"])
+        base.init_plugins(disabled_glob=["kpatch"], cli=cli)
         base.pre_configure_plugins()
         base.read_all_repos()
         base.configure_plugins()
@@ -92,7 +118,9 @@ class View:
     def list_kernels(self, question: Json) -> Json:
         """The packages of all kernels, their live patches and advisories, and other vendors' modules."""
         kernels = self.query().filter(name__glob="kernel*").apply()
-        running = kernels.installed().filter(provides="kernel-uname-r = " + question["running"])
+        # ELRepo's kernel-ml-core provides kernel-ml-uname-r.
+        running = [one for one in kernels.installed() if "modules" not in one.name
+                   and question["running"] in provided(one, "kernel-uname-r") + provided(one, one.name.replace("-core", "-uname-r"))]
         core = next((package.name for package in running), question["core"])
         cores = kernels.filter(name=core)
         patches = self.query().filter(provides=PATCH)
@@ -334,7 +362,8 @@ class View:
 
     def test(self, _: Json) -> Json:
         """rpm's own test of the transaction that was resolved last. It changes nothing."""
-        self.base.conf.tsflags = [*self.base.conf.tsflags, "test"]
+        if not self.base._ts.isTsFlagSet(rpm.RPMTRANS_FLAG_TEST):
+            raise dnf.exceptions.Error("a plugin has changed tsflags, so the test would install the packages")
         if self.base.transaction:
             self.base.do_transaction()
         return {}
@@ -358,12 +387,16 @@ def main() -> None:
     # Plugins print to the standard output.
     answers = os.fdopen(os.dup(1), "w")
     os.dup2(2, 1)
+    log = Log()
     with dnf.Base() as base:
         try:
             view = View(base, sys.argv[1:])
+            log.require_clean()
             for line in sys.stdin:
                 question = json.loads(line)
-                print(json.dumps(getattr(view, question["ask"])(question)), file=answers, flush=True)
+                answer = getattr(view, question["ask"])(question)
+                log.require_clean()
+                print(json.dumps(answer), file=answers, flush=True)
         except (dnf.exceptions.Error, hawkey.Exception, libdnf.error.Error, OSError) as error:
             print(json.dumps({"error": str(error), "locked_by": getattr(error, "pid", None)}), file=answers, flush=True)
 
