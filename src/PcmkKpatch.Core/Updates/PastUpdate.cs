@@ -118,6 +118,7 @@ public sealed class PastUpdate(IReadOnlyDictionary<string, PreparedUpdate> recor
         return back switch
         {
             _ when s_unsupported.Any(IsOf) => "Red Hat does not support its downgrade",
+            _ when IsOf("shim") || IsOf("grub2") => "Secure Boot may refuse an older boot loader",
             _ when IsOf("pcmk-kpatch") => "its former version could not finish the undo",
             _ when IsOf("pacemaker") && IsOtherVersion(back) => "an older Pacemaker may not be able to join the others",
             _ when InstalledPackage.IsLivePatch(back.Name) && !takesPatchBack =>

@@ -23,6 +23,8 @@ public sealed class PastUpdateTests
 
     [TestCase("glibc-common 2.34-1 2.34-2")]
     [TestCase("dbus 1-1 1-2")]
+    [TestCase("shim-x64 15.6-1 15.8-1")]
+    [TestCase("grub2-efi-x64 2.06-70 2.06-77")]
     [TestCase("selinux-policy-targeted 1-1 2-1")]
     [TestCase("pcmk-kpatch 1-1 2-1")]
     [TestCase("pacemaker-libs 2.1.6-1 2.1.7-1")]

@@ -38,7 +38,7 @@ def expect_all_old(changes) -> None:
     changes.rollout.module = changes.first_patch
     assert changes.versions("app") == ["1", "1"] and changes.kernels() == [OLD, OLD] and all(map(changes.rollout.patched, (1, 2)))
     for index in (1, 2):
-        assert changes.lab.on(index, "grubby --default-kernel").stdout.strip().endswith(OLD)
+        assert changes.lab.on(index, "/usr/lib/lab-rhel/default-kernel").stdout.strip().endswith(OLD)
         assert changes.lab.on(index, "dnf check && rpm --verify app && ! rpm --query extra").ok
         assert changes.status(index)["services"]["all_run"]
 

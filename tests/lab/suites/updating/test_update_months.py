@@ -82,7 +82,7 @@ class Year:
         """installed: each kernel with the number of its package of live patches, or None."""
         updates = self.updates
         assert updates.kernels() == [release_of(running)] * 2
-        assert self.on_all("grubby --default-kernel") == [[f"/boot/vmlinuz-{release_of(running)}"]] * 2
+        assert self.on_all("/usr/lib/lab-rhel/default-kernel") == [[release_of(running)]] * 2
         loaded = [self._modules[running, installed[running]].name] if installed[running] else []
         assert self.on_all("ls /sys/kernel/livepatch") == [loaded] * 2
 
