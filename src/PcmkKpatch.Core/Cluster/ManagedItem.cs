@@ -35,6 +35,9 @@ public enum ManagedKind
     /// <summary>A block device: its path, or a tag such as UUID=….</summary>
     Device,
 
+    /// <summary>A device that an agent names which we do not know. That agent frees it when it stops.</summary>
+    UsedDevice,
+
     VolumeGroup,
 
     /// <summary>The file that defines a virtual machine of libvirt.</summary>

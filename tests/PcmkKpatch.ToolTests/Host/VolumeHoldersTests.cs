@@ -113,6 +113,20 @@ public sealed class VolumeHoldersTests
         Assert.That(Read().Single().Who, Is.EqualTo("backup.service"));
     });
 
+    // Like tgtd, whose LUN is a resource.
+    [Test]
+    public void a_volume_of_the_group_may_be_open_if_a_resource_frees_it([Values] bool isFreed) => WithVolume(() =>
+    {
+        Run("mount --bind /dev /mnt; mount -t tmpfs none /dev; cp -a /mnt/null /dev; mkdir /dev/vg; : >/dev/vg/lun");
+        PutInGroup(Start("", "exec 3</dev/vg/lun"), "/system.slice/tgtd.service");
+
+        var holders = Read(
+            new("group", ManagedKind.VolumeGroup, "vg"),
+            new("lun", ManagedKind.UsedDevice, isFreed ? "/dev/vg/lun" : "/dev/vg/other"));
+
+        Assert.That(holders, Has.Count.EqualTo(isFreed ? 0 : 1));
+    });
+
     [Test]
     public void a_mounted_image_on_the_volume_holds_it() => WithVolume(() =>
     {

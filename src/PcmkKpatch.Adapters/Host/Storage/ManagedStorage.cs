@@ -5,7 +5,8 @@ internal sealed class ManagedStorage(IReadOnlyList<ManagedItem> items)
 {
     private readonly Lazy<List<(string Resource, ulong? Number)>> _devices = new(() =>
     [
-        .. items.Where(item => item.Kind == ManagedKind.Device && BlockDevices.IsLocal(item.Name))
+        .. items.Where(item => item.Kind is ManagedKind.Device or ManagedKind.UsedDevice)
+            .Where(item => BlockDevices.IsLocal(item.Name))
             .Select(item => (item.Resource, BlockDevices.ReadNumber(BlockDevices.Find(item.Name)))),
     ]);
 
@@ -32,7 +33,7 @@ internal sealed class ManagedStorage(IReadOnlyList<ManagedItem> items)
         var numbers = layers.Select(layer => BlockDevices.ReadNumber(layer.Path)).Where(number => number is not null);
         var named = items.FirstOrDefault(item => item.Kind switch
         {
-            ManagedKind.Device => names.Contains(item.Name),
+            ManagedKind.Device or ManagedKind.UsedDevice => names.Contains(item.Name),
             ManagedKind.VolumeGroup => names.Exists(name => BlockDevices.IsInGroup(name, item.Name)),
             _ => false,
         });
@@ -47,7 +48,7 @@ internal sealed class ManagedStorage(IReadOnlyList<ManagedItem> items)
             Catalogue.RebootManaged,
             $"LVM activates the volume group {item.Name}, which belongs to {item.Resource}",
             "leave it out of auto_activation_volume_list in /etc/lvm/lvm.conf, or run once: vgchange "
-                + $"--setautoactivation n {item.Name}");
+                + $"--setautoactivation n {item.Name.AsWord()}");
 
     public static bool IsWithin(string path, string folder) =>
         path == folder || path.StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);

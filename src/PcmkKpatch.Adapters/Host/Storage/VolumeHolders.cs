@@ -92,8 +92,12 @@ internal sealed class VolumeHolders(IReadOnlyList<ManagedItem> items, string hos
         var groups = items.Where(item => item.Kind == ManagedKind.VolumeGroup && Directory.Exists($"/dev/{item.Name}"));
         var inGroups = groups.SelectMany(
             item => Directory.GetFiles($"/dev/{item.Name}"), (item, path) => (item.Resource, Path: path));
-        var devices = mounted.Select(volume => (volume.Resource, Path: volume.Mount.Source)).Concat(inGroups)
-            .ToLookup(device => MountPoints.Resolve(device.Path, new HashSet<string>()), device => device.Resource);
+        static string Resolve(string path) => MountPoints.Resolve(path, new HashSet<string>());
+        // tgtd, for example, closes a device when the cluster removes its LUN.
+        var freed = _storage.FindPoints(ManagedKind.UsedDevice).Select(item => item.Name).ToHashSet();
+        var devices = mounted.Select(volume => (volume.Resource, Path: volume.Mount.Source))
+            .Concat(inGroups.Where(device => !freed.Contains(Resolve(device.Path))))
+            .ToLookup(device => Resolve(device.Path), device => device.Resource);
         var own = Environment.ProcessId.ToString(System.Globalization.CultureInfo.InvariantCulture);
         return
             from process in folders.Count + devices.Count > 0 ? processes : []

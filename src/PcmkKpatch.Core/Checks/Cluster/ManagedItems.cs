@@ -61,7 +61,7 @@ public static class ManagedItems
             "ocf" =>
             [
                 .. FindServices(rest, parameters).Select(name => (ManagedKind.Service, name)),
-                .. FindStorage(rest.Split(':')[^1], parameters),
+                .. FindStorage(rest.Split(':')[^1], parameters, resource.IsClone),
                 .. parameters.SelectMany(values => values).Append(resource.Id)
                     .Select(word => (ManagedKind.Container, word)),
             ],
@@ -84,7 +84,8 @@ public static class ManagedItems
         return isOfSameName ? [type] : [];
     }
 
-    private static IEnumerable<(ManagedKind, string)> FindStorage(string type, ILookup<string, string> parameters)
+    private static IEnumerable<(ManagedKind, string)> FindStorage(
+        string type, ILookup<string, string> parameters, bool isClone)
     {
         IEnumerable<(ManagedKind, string)> Each(ManagedKind kind, string parameter) =>
             parameters[parameter].Select(value => (kind, value));
@@ -99,14 +100,25 @@ public static class ManagedItems
             "crypt" => parameters["encrypted_dev"].Select(device =>
                 (ManagedKind.Device, device.StartsWith('/') ? device : $"UUID={device}")),
             "VirtualDomain" => Each(ManagedKind.Machine, "config"),
-            _ => [],
+            // A clone only watches a disk, or uses it on all nodes.
+            _ => isClone ? [] : FindNamed(parameters),
         };
     }
+
+    // Any other folder, such as that of a replicated database, may well be on a disk that the boot mounts.
+    private static IEnumerable<(ManagedKind, string)> FindNamed(ILookup<string, string> parameters) =>
+        from parameter in parameters
+        from word in parameter.SelectMany(value => value.Split([' ', ',', ';']))
+        let isDevice = word.Split('/', '=') is ["", "dev", _, ..] or ["UUID" or "LABEL", _, ..]
+        where isDevice || (word.StartsWith('/') && parameter.Key.Contains("mount", StringComparison.OrdinalIgnoreCase))
+        select (isDevice ? ManagedKind.UsedDevice : ManagedKind.MountPoint, word);
 
     private static IEnumerable<(ManagedKind, string)> FindFileSystem(ILookup<string, string> parameters)
     {
         var isBind = parameters["options"].Any(options => options.Split(',').Any(word => word is "bind" or "rbind"));
-        var kills = parameters["force_unmount"].All(value => value is "safe" or "move" || CibBoolean.IsTrue(value));
+        // Options may follow, as in "safe,xargs".
+        var kills = parameters["force_unmount"]
+            .All(value => value.Split(',').Any(word => word is "safe" or "move" || CibBoolean.IsTrue(word)));
         foreach (var folder in parameters["directory"])
         {
             yield return (isBind ? ManagedKind.BindPoint : ManagedKind.MountPoint, folder);
