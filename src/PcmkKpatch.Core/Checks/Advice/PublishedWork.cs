@@ -19,6 +19,9 @@ public static class PublishedWork
         return findings.Issues.Where(issue => issue.Severity == Severity.Error && ids.Contains(issue.Id));
     }
 
+    /// <summary>What only matters if the node gets another kernel.</summary>
+    public static IEnumerable<Issue> FindOfNewKernel(NodeFindings findings) => findings.Issues.Where(IsOfNewKernel);
+
     /// <summary>What to do about the issue that a node's state names, if the catalogue alone can say that.</summary>
     public static Issue WithRemedy(Issue quote, NodeView node)
     {
@@ -30,10 +33,13 @@ public static class PublishedWork
             : quote;
     }
 
+    private static bool IsOfNewKernel(Issue issue) =>
+        issue.Id == Catalogue.RebootNewKernel.Id || issue.Id == Catalogue.RebootNoWayBack.Id;
+
     private static bool IsOfNode(Issue issue) =>
         issue.Id.StartsWith("dlm.", StringComparison.Ordinal) || issue.Id == Catalogue.DrainStandbyOff.Id;
 
     private static bool IsOfPatch(Issue issue) =>
-        issue.Kind.ActionRequired && issue.Id != Catalogue.KernelNextWithoutPatches.Id
+        issue.Kind.ActionRequired && issue.Id != Catalogue.KernelNextWithoutPatches.Id && !IsOfNewKernel(issue)
         && (issue.Id != Catalogue.AgentProgram.Id || issue.Severity == Severity.Error);
 }

@@ -100,7 +100,8 @@ public sealed partial class Adviser
             $"on {node}, see what went wrong: journalctl -b -p warning" + (hasPatch ? $". {ReplacePatch}" : ""),
         Verdict.Stalled => "see which tasks did not leave the old code: pcmk-kpatch report. Stop them, or wait until "
             + "the node is less busy",
-        Verdict.NodeDown or Verdict.RebootFailed => $"on {node}, see how its last boot ended: journalctl -k -b -1",
+        Verdict.NodeDown or Verdict.RebootFailed =>
+            $"on {node}, see how its last boot ended, {Catalogue.WhereCrashesAre}",
         Verdict.ResourcesMissing => "see which resources did not return, and fix that: crm_mon -1rf",
         Verdict.DrainFailed => "see which resources did not move, and fix that: pcmk-kpatch report",
         Verdict.NotPersisted => $"on {node}, see why the patch is not loaded at boot: pcmk-kpatch check",

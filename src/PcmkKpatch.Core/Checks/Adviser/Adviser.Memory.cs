@@ -35,7 +35,7 @@ public sealed partial class Adviser
             var other = new Step.Look("if it was a power cut or a fence, \"pcmk-kpatch resume\" ends this advice");
             var steps = isChanged ? ListStepsBack(watch!) : [ToRemovePatch()];
             steps[^1] = steps[^1] with { Instead = steps[^1].Instead ?? other };
-            var search = new Step.Look($"on {node}, see how it crashed: journalctl -k -b -1");
+            var search = new Step.Look($"on {node}, see how it crashed, {Catalogue.WhereCrashesAre}");
             return new(Catalogue.ChangeCrashing.With(node, what).Why, [search, .. steps]);
         }
 

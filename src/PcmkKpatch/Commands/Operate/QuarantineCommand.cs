@@ -69,7 +69,7 @@ internal static class QuarantineCommand
 
         if (!clears && quarantines.FirstOrDefault(one => !one.IsRejection) is { } first)
         {
-            Terminal.Print($"To see how it crashed, run on {first.Node}: journalctl -k -b -1");
+            Terminal.Print($"On {first.Node}, see how it crashed, {Catalogue.WhereCrashesAre}");
             Terminal.Print("Only if the patch was not the cause, allow it again: pcmk-kpatch quarantine --clear"
                 + (hasVersions ? $" {first.Patch.AsWord()}" : ""));
         }
