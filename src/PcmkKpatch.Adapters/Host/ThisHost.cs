@@ -98,14 +98,19 @@ internal sealed class ThisHost(Func<string> node) : IHost
     public Issue? FindInhibitor()
     {
         var node = this.NameOfNode();
-        // Without SELinux, RHEL creates /.autorelabel at each boot, and it has no effect.
-        var files = Directory.Exists("/sys/fs/selinux") ? [Autorelabel, .. s_systemUpdate] : s_systemUpdate;
+        var files = Path.Exists(Autorelabel) && MayRelabel() ? [Autorelabel, .. s_systemUpdate] : s_systemUpdate;
         if (IsChangingPackages())
             return Catalogue.RebootInhibited.With(node, "a package manager");
         if (HostReader.IsShutdownInhibited())
             return Catalogue.RebootInhibited.With(node, "a program that holds an inhibitor lock");
         return Array.Find(files, Path.Exists) is { } file ? Catalogue.RebootTwice.With(file, node) : null;
     }
+
+    /// <summary>Without SELinux, RHEL creates /.autorelabel at each boot. But you may have enabled it since.</summary>
+    public static bool MayRelabel() => Tool.Find("selinuxenabled") is not null && !Fact.IsTrue(() =>
+        Tool.TryRun("selinuxenabled", []).ExitCode != 0
+        && (Files.ReadVariable("/etc/selinux/config", "SELINUX") is null or "disabled"
+            || KernelArguments.FindValue(KernelArguments.ReadRunning(), "selinux") == "0"));
 
     // rpm and dpkg lock their database only while they write. dnf, apt and zypper hold their own locks until they end.
     private static bool IsChangingPackages() =>

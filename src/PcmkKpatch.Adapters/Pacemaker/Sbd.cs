@@ -38,6 +38,20 @@ internal static class Sbd
         return delay == TimeSpan.Zero ? null : new SbdDelay(delay, SystemdUnits.ReadStartTimeout(Unit));
     }
 
+    /// <summary>sbd only starts with one of two disks, or two of three: quorum_read() in its source.</summary>
+    /// <param name="starts">Says whether the boot starts a unit.</param>
+    public static IEnumerable<BootObstacle> CheckDisks(Func<string, bool> starts)
+    {
+        var disks = s_files.Any(File.Exists) && starts(Unit) ? ReadSettings().Disks : [];
+        var missing = disks.Where(disk => !File.Exists(disk)).ToList();
+        if (missing.Count > 0 && (missing.Count > 1 || disks.Count == 1))
+        {
+            yield return new(
+                Catalogue.RebootClusterBlocked, $"sbd needs {string.Join(", ", missing)}, which does not exist",
+                $"correct SBD_DEVICE in {s_files.First(File.Exists)}");
+        }
+    }
+
     /// <summary>sbd runs, and resets a node as soon as it does not trust the cluster.</summary>
     public static bool NeedsCluster(Cib cib)
     {

@@ -1,204 +1,149 @@
-using System.Collections.Concurrent;
-using Mono.Unix.Native;
+using System.Diagnostics;
 
 namespace PcmkKpatch.Reboot;
 
-/// <summary>
-/// GRUB, whose tools have other names on each distribution. RHEL also has grubby, which knows the menu in
-/// /boot/loader/entries, and on s390x that of zipl. Otherwise, the menu is in grub.cfg. The next kernel is never
-/// guessed from the installed ones.
-/// </summary>
+/// <summary>GRUB. The next kernel is read from its own files, and never guessed from the installed ones.</summary>
 internal sealed class BootLoader : IBootLoader
 {
-    private const string EfiConfig = "/etc/grub2-efi.cfg";
+    private const string NoGrub = "this node does not boot with GRUB";
+    private const string WriteMenu = "in /etc/default/grub, and run update-grub or grub2-mkconfig";
 
-    // GRUB's own script 00_header has the same list.
-    private static readonly string[] s_readOnly =
-        ["btrfs", "cpiofs", "newc", "odc", "romfs", "squash4", "tarfs", "zfs"];
+    // A worker that waits for its turn asks every two seconds.
+    private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(30);
 
-    // The last answers of grubby, with what they depend on.
-    private readonly ConcurrentDictionary<string, (string Settings, string Answer)> _answers = new();
+    private (long At, IReadOnlyList<BootObstacle> Answer)? _lastCheck;
 
-    // The beginning of the names of GRUB's tools, which is also the name of its folder in /boot.
-    private static string? Grub => Array.Find(["grub2", "grub"], name => Tool.Find($"{name}-editenv") is not null);
-
-    /// <summary>False for example in a container, or if the host starts its kernel by other means.</summary>
-    public static bool IsInstalled => HasGrubby || Grub is not null;
-
-    private static bool HasGrubby => Tool.Find("grubby") is not null;
+    /// <inheritdoc cref="GrubFiles.Find"/>
+    public static bool IsInstalled => GrubFiles.Find() is not null;
 
     public Fact<string> ReadNextKernel() => Fact.Try(() =>
     {
-        var variables = ReadVariables();
-        var once = variables.GetValueOrDefault(GrubVariables.Next, "");
-        return once.Length > 0 ? ReadMenu().ReleaseOf(once) : FindDefaultKernel(variables);
+        var grub = ReadGrub();
+        return GrubMenu.ReleaseIn(grub.Menu.FindNext(grub.Variables).Kernel);
     });
-
-    /// <summary>Null if no boot loader that we know is installed.</summary>
-    public GrubEntry? ReadNextEntry() => IsInstalled
-        ? ReadMenu().FindNext(ReadVariables(), Grub is { } grub ? GrubMenu.ParseConfig(ReadConfig(grub)) : null)
-        : null;
-
-    /// <summary>Null if GRUB can read all files that lead to its menu.</summary>
-    public static BootObstacle? CheckConfigs() => Grub is { } grub
-        ? LoaderChecks.FindEfiConfigs().Append(FindConfig(grub))
-            .Select(file => LoaderChecks.CheckConfig(grub, file)).FirstOrDefault(obstacle => obstacle is not null)
-        : null;
 
     public string? FindWhyNoPatches(string release) => NodeFacts.Read() is { } facts && facts.NextKernel == release
         ? facts.WhyNoPatches
         : "this node has not looked for one yet; to do that now, run on it: pcmk-kpatch self-check";
 
-    // grubby answers with the saved entry, even if GRUB's settings name another default.
-    private string FindDefaultKernel(Dictionary<string, string> variables) =>
-        HasGrubby && (Grub is null || ReadSettingsForGrubby()?.Default == "saved")
-            ? GrubMenu.ReleaseIn(AskGrubby("--default-kernel").Trim())
-            : ReadMenu().DefaultRelease(variables.GetValueOrDefault(GrubVariables.Saved, ""));
+    public IReadOnlyList<BootObstacle> CheckNewKernel(string running)
+    {
+        if (_lastCheck is var (at, last) && Stopwatch.GetElapsedTime(at) < s_recent)
+            return last;
+        _lastCheck = (Stopwatch.GetTimestamp(), FindObstacles(running));
+        return _lastCheck.Value.Answer;
+    }
 
     public string? CheckFiles(string release) => Attempt.Run(() =>
     {
-        var files = ReadMenu().FilesOf(release, File.Exists);
+        var files = ReadGrub().Menu.FilesOf(release, File.Exists);
         foreach (var file in files.Where(file => !File.Exists(file) || ReadSize(file) == 0))
             throw new FormatException($"{file} is missing or empty");
         // The package has the kernel there on RHEL, and a script copies it to /boot. On SLES, /boot has a link to it.
         var (original, copy) = ($"/lib/modules/{release}/vmlinuz", $"/boot/vmlinuz-{release}");
         if (File.Exists(original) && ReadSize(copy) != ReadSize(original))
             throw new FormatException($"{copy} is not a complete copy of {original}");
-        if (!LoaderChecks.IsReadable(files[^1]))
+        if (!Initramfs.IsReadable(files[^1]))
             throw new FormatException($"{files[^1]} is damaged");
     });
 
     public string? TryOnce(string release, string? afterwards) => Attempt.Run(() =>
     {
-        var grub = Grub ?? throw new FormatException("GRUB's tools are not installed");
-        CheckWritable(grub);
-        var menu = ReadMenu();
-        var variables = ReadVariables();
-        var saved = variables.GetValueOrDefault(GrubVariables.Saved, "");
+        var grub = ReadGrub();
+        RequireOneBoot(grub);
+        var (menu, saved) = (grub.Menu, grub.Variables.GetValueOrDefault(GrubVariables.Saved, ""));
         var changes = afterwards is null ? [] : menu.ChangesForDefault(afterwards).ToList();
         // An earlier call may have changed the default already, and noted the one before it.
         if (changes.Count > 0 && changes[0] != $"{GrubVariables.Saved}={saved}")
             changes.Add($"{GrubVariables.Before}={(saved.Length > 0 ? saved : GrubMenu.First)}");
         // A kernel can have several entries, for example one with your own arguments. Start the one that you chose.
-        string[] defaults = [saved, variables.GetValueOrDefault(GrubVariables.Before, "")];
+        string[] defaults = [saved, grub.Variables.GetValueOrDefault(GrubVariables.Before, "")];
         var chosen = Array.Find(defaults, entry => entry is not ("" or GrubMenu.First) && menu.Starts(entry, release));
-        changes.Add($"{GrubVariables.Next}={chosen ?? menu.EntryFor(release)}");
-        // One write changes all. With grub-set-default and then grub-reboot, only the first change might be made.
-        Tool.Run($"{grub}-editenv", ["-", "set", .. changes]);
+        grub.Change([.. changes, $"{GrubVariables.Next}={chosen ?? menu.EntryFor(release)}"]);
     });
 
     public string? SetDefault(string release) => Attempt.Run(() =>
     {
-        string[] changes = [.. ChangeDefault(release), $"{GrubVariables.Next}=", $"{GrubVariables.Before}="];
-        if (Grub is { } grub)
-            Tool.Run($"{grub}-editenv", ["-", "set", .. changes]);
+        var grub = ReadGrub();
+        grub.Change([.. FindChangesForDefault(grub, release), $"{GrubVariables.Next}=", $"{GrubVariables.Before}="]);
     });
 
-    // Returns what must also change in GRUB's environment.
-    private string[] ChangeDefault(string release)
+    private static GrubFiles ReadGrub() => GrubFiles.Find() ?? throw new FormatException(NoGrub);
+
+    private static string[] FindChangesForDefault(GrubFiles grub, string release)
     {
-        var variables = ReadVariables();
-        var before = variables.GetValueOrDefault(GrubVariables.Before, "");
+        var (menu, saved) = (grub.Menu, grub.Variables.GetValueOrDefault(GrubVariables.Saved, ""));
+        var before = grub.Variables.GetValueOrDefault(GrubVariables.Before, "");
         // SLES removes old kernels at boot. If the saved entry is gone, restore the one from before the try.
-        var isRemoved = before.Length > 0 && !ReadMenu().Has(variables.GetValueOrDefault(GrubVariables.Saved, ""));
-        if (!isRemoved && FindDefaultKernel(variables) == release)
+        var isRemoved = before.Length > 0 && !menu.Has(saved);
+        if (!isRemoved && menu.DefaultRelease(saved) == release)
             return [];
-        // The default may be "the first entry", which is always the newest kernel. It must stay like that.
-        if (before == GrubMenu.First || (before.Length > 0 && ReadMenu().Starts(before, release)))
-            return [$"{GrubVariables.Saved}={before}"];
-        // "grubby --set-default" reports success even if GRUB's environment is full, or if GRUB ignores it.
-        if (Grub is not null)
-            return ReadMenu().ChangesForDefault(release);
-        Tool.Run("grubby", ["--set-default", $"/boot/vmlinuz-{release}"]);
-        return [];
+        // The default may be "the first entry", which is usually the newest kernel. It must stay like that.
+        return before.Length > 0 && menu.Starts(before, release)
+            ? [$"{GrubVariables.Saved}={before}"]
+            : menu.ChangesForDefault(release);
+    }
+
+    private static List<BootObstacle> FindObstacles(string running)
+    {
+        var grub = Fact.Try(ReadGrub);
+        var chosen = grub.IsKnown(out var files, out var why)
+            ? Fact.Try(() => FindWhyNotChosen(files, running))
+            : Fact.Unknown<(string, string)?>(why);
+        if (!chosen.IsKnown(out var obstacle, out why))
+            obstacle = (why, "fix that, or install new kernels by hand");
+        if (obstacle is var (reason, remedy))
+            return [new(Catalogue.RebootNewKernel, reason, remedy)];
+        return Attempt.Run(() => TryOnCopy(files!, running)) is { } failure
+            ? [new(Catalogue.RebootNoWayBack, failure, "fix that, or make sure that you can reach its console")]
+            : [];
+    }
+
+    private static (string Reason, string Remedy)? FindWhyNotChosen(GrubFiles grub, string running)
+    {
+        var menu = grub.Menu;
+        if (!KernelArguments.AreFromGrub())
+            return ("GRUB has not started the running kernel", "install new kernels by hand");
+        if (grub.FindStaleMenu() is { } stale)
+        {
+            return ($"GRUB reads {stale}, which the installation of a kernel does not change",
+                "delete that file, and install GRUB's packages again");
+        }
+
+        // The entries of the image from which this node was made may come before all new ones.
+        var own = $"{Files.ReadIfThere("/etc/machine-id", Files.ReadSmall)?.Trim()}-{running}";
+        var isNewestFirst = !menu.HasEntryFiles || !menu.Top.Entries.Exists(entry =>
+            entry.Id.Split('-')[0] != own.Split('-')[0] && EntryFiles.Order.Compare(entry.Id, own) > 0);
+        if (!menu.IsSaved && (menu.Default != GrubMenu.First || !isNewestFirst))
+            return ($"GRUB always starts the entry \"{menu.Default}\"", $"set GRUB_DEFAULT=saved {WriteMenu}");
+        return menu.HasEntryFiles ? KernelArguments.CheckThoseOfNewKernels() : null;
+    }
+
+    // The environment has only 1024 bytes, and the entry of a new kernel is about as long as that of the running one.
+    private static void TryOnCopy(GrubFiles grub, string running)
+    {
+        RequireOneBoot(grub);
+        if (!grub.Menu.IsSaved)
+            throw new FormatException($"GRUB always starts its first entry. Set GRUB_DEFAULT=saved {WriteMenu}");
+        var (entry, old) = (grub.Menu.EntryFor(running), grub.Menu.FilesOf(running, File.Exists));
+        if (old.Find(file => !File.Exists(file)) is { } missing)
+            throw new FormatException($"{missing} is missing");
+        string[] names = [GrubVariables.Saved, GrubVariables.Next, GrubVariables.Before];
+        var changed = grub.ChangeCopy(names.Select(name => $"{name}={entry}"));
+        if (!Array.TrueForAll(names, name => grub.Menu.Starts(changed.GetValueOrDefault(name, ""), running)))
+            throw new FormatException("GRUB's environment does not keep what is written to it");
+    }
+
+    private static void RequireOneBoot(GrubFiles grub)
+    {
+        if (grub.Menu is not { ReadsNext: true, ClearsNext: true })
+            throw new FormatException("grub.cfg has no block for next_entry, as grub2-mkconfig would write it");
+        grub.RequireWritable();
     }
 
     private static long ReadSize(string path)
     {
         using var file = Files.Open(path);
         return file.Length;
-    }
-
-    private static Dictionary<string, string> ReadVariables()
-    {
-        if (Grub is not { } grub)
-            return [];
-        CheckReadable($"/boot/{grub}/grubenv");
-        return GrubVariables.Parse(Tool.Run($"{grub}-editenv", ["-", "list"]));
-    }
-
-    // grubby is a script that starts many processes, and a worker that waits asks it every two seconds.
-    private string AskGrubby(string question)
-    {
-        string[] files = ["/boot/loader/entries", "/etc/default/grub", "/boot/grub2/grub.cfg", "/etc/zipl.conf"];
-        var environment = Grub is { } grub ? Tool.Run($"{grub}-editenv", ["-", "list"]) : "";
-        var changed = files.Select(file => $"{File.GetLastWriteTimeUtc(file):O}");
-        var settings = string.Join('\n', changed.Append(environment));
-        if (_answers.TryGetValue(question, out var last) && last.Settings == settings)
-            return last.Answer;
-        var answer = Tool.Run("grubby", [question]);
-        _answers[question] = (settings, answer);
-        return answer;
-    }
-
-    private GrubMenu ReadMenu()
-    {
-        if (HasGrubby && ReadSettingsForGrubby() is { } settings)
-            return GrubMenu.ParseGrubby(AskGrubby("--info=ALL"), settings.Default);
-        return Grub is { } grub
-            ? GrubMenu.ParseConfig(ReadConfig(grub))
-            : throw new FormatException("neither grubby nor GRUB's tools are installed on this node");
-    }
-
-    // On RHEL 8, the place of grub.cfg depends on the firmware.
-    private static string FindConfig(string grub) =>
-        Directory.Exists("/sys/firmware/efi") && File.Exists(EfiConfig) ? EfiConfig : $"/boot/{grub}/grub.cfg";
-
-    private static string ReadConfig(string grub) => Files.ReadText(FindConfig(grub));
-
-    // Null if GRUB has a menu of its own. RHEL still writes the entries that grubby shows, but GRUB does not know them.
-    private static GrubSettings? ReadSettingsForGrubby()
-    {
-        var settings = GrubSettings.Read();
-        // The setting has no effect before grub2-mkconfig has run.
-        if (settings.UsesEntryFiles is not ("" or "true") && Grub is { } grub
-            && !ReadConfig(grub).Split('\n').Any(line => line.Trim() == "blscfg"))
-            return null;
-        // Images of RHEL 8.4 and 8.5 have a grub.cfg that ignores the settings: osbuild/osbuild-composer#2418.
-        string[] made = ["/boot/grub2/grub.cfg", EfiConfig];
-        var readsSaved = settings.Default.Length == 0 && made.Where(File.Exists).Any(file =>
-            Files.ReadText(file).Contains(GrubMenu.SavedEntry, StringComparison.Ordinal));
-        return readsSaved ? settings with { Default = "saved" } : settings;
-    }
-
-    // The package grub2-efi makes it a link to the EFI partition, also on machines with a BIOS, for example in Azure's
-    // images of RHEL 8. GRUB's tools follow it, but with a BIOS, GRUB itself finds nothing there.
-    private static void CheckReadable(string file)
-    {
-        if (Directory.Exists("/sys/firmware/efi") || new FileInfo(file).LinkTarget is null)
-            return;
-        var target = File.ResolveLinkTarget(file, returnFinalTarget: true)!.FullName;
-        if (FindDevice(Path.GetDirectoryName(target)!) != FindDevice(Path.GetDirectoryName(file)!))
-        {
-            throw new FormatException(
-                $"GRUB cannot read {file}, because it is a link to another file system, and this machine has a BIOS. "
-                    + $"Replace the link with the file: rm {file.AsWord()} && cp {target.AsWord()} {file.AsWord()}");
-        }
-    }
-
-    private static ulong FindDevice(string folder) =>
-        Syscall.stat(folder, out var stat) == 0 ? stat.st_dev : throw Posix.Failed(folder);
-
-    // GRUB clears the entry for the next boot before it starts that. If it cannot, the entry stays for all boots.
-    private static void CheckWritable(string grub)
-    {
-        var file = $"/boot/{grub}/grubenv";
-        // What is between the file system and the disk, for example "lvm". Nothing for a partition.
-        var layers = Tool.Run($"{grub}-probe", ["--target=abstraction", file]).Trim();
-        var fileSystem = Tool.Run($"{grub}-probe", ["--target=fs", file]).Trim();
-        if (layers.Length > 0)
-            throw new FormatException($"GRUB cannot write to {file}, because it is on {layers}");
-        if (s_readOnly.Contains(fileSystem))
-            throw new FormatException($"GRUB cannot write to {file}, because it is on {fileSystem}");
     }
 }

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace PcmkKpatch.Reboot;
 
 /// <summary>A file system or a swap space that is configured for the boot.</summary>
@@ -23,7 +25,7 @@ internal sealed record BootMount(string Origin, string Source, string Point, str
 /// What a boot mounts. findmnt reads /etc/fstab, but its --verify does not tell whether a boot succeeds: it fails for a
 /// missing UUID with nofail, and for a missing folder that systemd creates, and only warns of a missing /dev/sdb1.
 /// </summary>
-internal static class BootMounts
+internal static partial class BootMounts
 {
     public const string Fstab = "/etc/fstab";
 
@@ -37,9 +39,13 @@ internal static class BootMounts
     /// <exception cref="ToolFailedException">A line cannot be read. systemd may misread it, too.</exception>
     public static IReadOnlyList<BootMount> ReadFstab()
     {
-        if (!File.Exists(Fstab))
+        if (Files.ReadIfThere(Fstab, Files.ReadText) is not { } text)
             return [];
-        string[] arguments = ["--fstab", "--raw", "--noheadings", "--output", "SOURCE,TARGET,FSTYPE,OPTIONS"];
+        using var scratch = new ScratchFolder();
+        var copy = scratch.At("fstab");
+        Files.Write(copy, CommentAfterOptions().Replace(text, "$1"));
+        string[] arguments =
+            ["--fstab", "--tab-file", copy, "--raw", "--noheadings", "--output", "SOURCE,TARGET,FSTYPE,OPTIONS"];
         var answer = Tool.TryRun("findmnt", arguments);
         // It exits with 1 if the file has no entry, and with 0 if it has skipped a line.
         if (answer.ExitCode > 1 || !answer.Errors.IsEmpty)
@@ -104,4 +110,8 @@ internal static class BootMounts
 
     private static bool Fits(string type, string found) =>
         type == found || (type == "auto" && found.Length > 0) || (type, found) is ("ext4", "ext2" or "ext3");
+
+    // systemd accepts it in the place of the two numbers, but findmnt does not.
+    [GeneratedRegex(@"^([ \t]*(?:[^\s#]\S*[ \t]+){4,})#.*$", RegexOptions.Multiline)]
+    private static partial Regex CommentAfterOptions();
 }

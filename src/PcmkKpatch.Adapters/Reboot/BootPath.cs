@@ -15,21 +15,24 @@ internal static class BootPath
     /// <summary>Does not throw: what cannot be read is unknown.</summary>
     public static ClusterStart Read(IReadOnlyList<ManagedItem> managed)
     {
-        var loader = new BootLoader();
-        var config = Fact.Try(BootLoader.CheckConfigs);
-        var entry = Fact.Try(() => Require(config) is null ? loader.ReadNextEntry() : null);
+        var grub = Fact.Try(GrubFiles.Find);
+        var config = Fact.Try(() => Require(grub)?.CheckConfig());
+        var entry = Fact.Try(() =>
+            Require(config) is null && Require(grub) is { } files ? files.Menu.FindNext(files.Variables) : null);
         var arguments = entry.OrNull()?.Arguments ?? [];
-        var units = Fact.Try(() => new BootUnits(LoaderChecks.FindValue(arguments, "systemd.unit")));
-        var storage = new ManagedStorage(managed);
+        var units = Fact.Try(() => new BootUnits(KernelArguments.FindValue(arguments, "systemd.unit")));
+        var (storage, now) = (new ManagedStorage(managed), ThisHost.Now());
         bool Starts(string unit) => SystemdUnits.Read(unit).Enabled || Require(units).Starts(unit);
         bool IsLost(string unit) => SystemdUnits.MayRun(unit) && !Starts(unit);
         Func<IEnumerable<BootObstacle>>[] steps =
         [
-            () => Require(config) is { } broken ? [broken] : CheckEntry(Require(entry), storage),
+            () => Require(config) is { } broken ? [broken] : CheckEntry(Require(grub), Require(entry), storage),
+            () => new ModuleRules().Check(now.Wall - now.Uptime),
             () => BootMounts.Check(FindMounts(arguments, units.OrNull()), storage, arguments),
             storage.CheckVolumeGroups,
             () => CheckUnits(Require(units), managed),
             () => CheckMachines(managed).Concat(CheckCorosync()),
+            () => Sbd.CheckDisks(Starts),
         ];
         List<string> own = [.. managed.Where(item => item.Kind == ManagedKind.Unit).Select(item => item.Name)];
         return new(
@@ -39,7 +42,8 @@ internal static class BootPath
             Fact.Try(() => SystemdUnits.FindEnabled(own)))
         {
             Steps = [.. steps.Select(Try)],
-            IncompleteKernel = entry.OrNull()?.Release is { } next && loader.CheckFiles(next) is { } problem
+            IncompleteKernel = GrubMenu.TryReleaseIn(entry.OrNull()?.Kernel ?? "") is { } next
+                && new BootLoader().CheckFiles(next) is { } problem
                 ? new(next, problem)
                 : null,
             Delay = units.OrNull()?.ClusterDelay ?? TimeSpan.Zero,
@@ -55,12 +59,12 @@ internal static class BootPath
     private static T Require<T>(Fact<T> fact) =>
         fact.IsKnown(out var value, out var unknown) ? value : throw new FormatException(unknown);
 
-    private static IEnumerable<BootObstacle> CheckEntry(GrubEntry? entry, ManagedStorage storage) =>
-        entry is null ? [] : entry.Obstacles.Concat(LoaderChecks.CheckArguments(entry.Arguments, storage));
+    private static IEnumerable<BootObstacle> CheckEntry(GrubFiles? grub, GrubEntry? entry, ManagedStorage storage) =>
+        entry is null ? [] : grub!.Menu.CheckQuestions(entry).Concat(KernelArguments.Check(entry.Arguments, storage));
 
     private static IEnumerable<BootMount> FindMounts(IReadOnlyList<string> arguments, BootUnits? units) =>
     [
-        .. LoaderChecks.FindValue(arguments, "root") is { } root and not "/dev/nfs"
+        .. KernelArguments.FindValue(arguments, "root") is { } root and not "/dev/nfs"
             ? [new BootMount("the kernel argument root", root, "/", "", [])]
             : (BootMount[])[],
         .. BootMounts.ReadFstab(),
@@ -89,7 +93,7 @@ internal static class BootPath
         select new BootObstacle(
             Catalogue.RebootManaged,
             $"libvirt starts the machine {name}, which belongs to {item.Resource}",
-            $"run: virsh autostart --disable {name}");
+            $"run: virsh autostart --disable {name.AsWord()}");
 
     // A corosync that runs has proven the files that are older than itself.
     private static IEnumerable<BootObstacle> CheckCorosync()

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 
 namespace PcmkKpatch.Reboot;
 
@@ -28,12 +27,33 @@ internal static class GrubVariables
     }
 }
 
-/// <summary>What GRUB does when it starts an entry of its menu.</summary>
-/// <param name="Release">The kernel. Null if the name of its file does not tell.</param>
-/// <param name="Arguments">The arguments of the kernel.</param>
-/// <param name="Obstacles">What makes GRUB wait for you.</param>
-internal sealed record GrubEntry(
-    string? Release, IReadOnlyList<string> Arguments, IReadOnlyList<BootObstacle> Obstacles);
+/// <summary>An entry of GRUB's menu, or a submenu.</summary>
+internal sealed record GrubEntry(string Id, string Title)
+{
+    /// <summary>The path of its kernel, as GRUB sees it.</summary>
+    public string Kernel { get; set; } = "";
+
+    public IReadOnlyList<string> Initramfs { get; set; } = [];
+
+    public IReadOnlyList<string> Arguments { get; set; } = [];
+
+    /// <summary>It starts without GRUB's password.</summary>
+    public bool IsOpen { get; init; }
+
+    public bool IsEncrypted { get; set; }
+
+    public List<GrubEntry> Entries { get; init; } = [];
+
+    /// <summary>Finds an entry of this submenu as GRUB does: by id, then by title, then by number.</summary>
+    public GrubEntry? Find(string name) =>
+        Entries.Find(entry => entry.Id == name)
+        ?? Entries.Find(entry => entry.Title == name)
+        ?? (int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? Entries.ElementAtOrDefault(number)
+            : null);
+
+    public IEnumerable<GrubEntry> ListAll() => Entries.SelectMany(entry => entry.ListAll().Prepend(entry));
+}
 
 /// <summary>GRUB's menu. What cannot be found in it is a <see cref="FormatException"/>.</summary>
 internal sealed class GrubMenu
@@ -41,132 +61,47 @@ internal sealed class GrubMenu
     /// <summary>The first entry starts the newest kernel, also when another one is installed.</summary>
     public const string First = "0";
 
-    /// <summary>What grub.cfg says if the saved entry is the default.</summary>
-    public const string SavedEntry = "${" + GrubVariables.Saved + "}";
-    private const string NextEntry = "${" + GrubVariables.Next + "}";
+    /// <summary>It has the entries, and what grub.cfg does outside of them.</summary>
+    public GrubEntry Top { get; } = new("", "");
 
-    private readonly Entry _top = new("", "");
+    /// <summary>An entry, or the variable with the saved one.</summary>
+    public string Default { get; set; } = First;
 
-    // An entry, or the variable with the saved one.
-    private string _default = SavedEntry;
+    public bool IsSaved => Default == $"${{{GrubVariables.Saved}}}";
 
-    private bool _hasPassword;
-    private bool _waitsForChoice;
+    /// <summary>The entry for the next boot comes before the default.</summary>
+    public bool ReadsNext { get; set; }
 
-    private GrubMenu()
-    {
-    }
+    /// <summary>It only counts once.</summary>
+    public bool ClearsNext { get; set; }
 
-    /// <summary>Parses what "grubby --info=ALL" prints: the entries, without submenus.</summary>
-    /// <param name="info">That output.</param>
-    /// <param name="setting">GRUB_DEFAULT in /etc/default/grub: "saved", an entry, or empty.</param>
-    public static GrubMenu ParseGrubby(string info, string setting)
-    {
-        var menu = new GrubMenu
-        {
-            _default = setting switch
-            {
-                "saved" => SavedEntry,
-                "" => First,
-                _ => setting,
-            },
-        };
-        // Each entry begins with its number, for example index=0. Then come lines like id="…".
-        foreach (var entry in $"\n{info}".Split("\nindex=").Skip(1))
-        {
-            var values = GrubVariables.Parse(entry);
-            string Value(string name, string other = "") => values.GetValueOrDefault(name, other).Trim('"');
-            // grubby-deprecated does not print an id. GRUB also finds an entry by its title.
-            menu._top.Entries.Add(new Entry(Value("id", other: Value("title")), Value("title"))
-            {
-                Kernel = Value("kernel"),
-                Initramfs = Value("initrd").Split(' '),
-                Arguments = ReadWords($"root={Value("root")} {Value("args")}"),
-            });
-        }
+    /// <summary>It has the entries in /boot/loader/entries.</summary>
+    public bool HasEntryFiles { get; set; }
 
-        return menu;
-    }
+    public bool HasPassword { get; set; }
 
-    /// <summary>Parses a grub.cfg that grub-mkconfig wrote.</summary>
-    public static GrubMenu ParseConfig(string config)
-    {
-        var menu = new GrubMenu();
-        var open = new Stack<Entry>([menu._top]);
-        List<string> before = [];
-        foreach (var words in config.Split('\n').Select(ReadWords))
-        {
-            menu.NoteQuestion(words, before, open.Peek());
-            before = words;
-            switch (words)
-            {
-                case ["menuentry" or "submenu", var title, .., "{"]:
-                    var entry = new Entry(ReadId(words) ?? title, title) { IsOpen = words.Contains("--unrestricted") };
-                    open.Peek().Entries.Add(entry);
-                    open.Push(entry);
-                    break;
-                case ["function", .., "{"]:
-                    open.Push(new Entry("", ""));
-                    break;
-                case ["}"] when open.Count > 1:
-                    open.Pop();
-                    break;
-                case ["linux" or "linux16" or "linuxefi", var kernel, .. var arguments]:
-                    (open.Peek().Kernel, open.Peek().Arguments) = (kernel, arguments);
-                    break;
-                // It starts a kernel without any menu.
-                case ["boot"] when open.Count == 1:
-                    menu._top.Entries.Insert(0, menu._top with { Id = First, Entries = [] });
-                    break;
-                case ["initrd" or "initrd16" or "initrdefi", .. var files]:
-                    open.Peek().Initramfs = files;
-                    break;
-                // It is set twice: if there is an entry for the next boot only, and otherwise.
-                case ["set", var value] when value.StartsWith("default=", StringComparison.Ordinal)
-                        && !value.EndsWith(NextEntry, StringComparison.Ordinal):
-                    menu._default = value["default=".Length..];
-                    break;
-            }
-        }
+    public bool WaitsForChoice { get; set; }
 
-        return menu;
-    }
-
-    private void NoteQuestion(List<string> words, List<string> before, Entry within)
-    {
-        switch (words)
-        {
-            // Debian and Ubuntu may wait after a boot that has failed.
-            case ["set", "timeout=-1"] when !before.Contains("${recordfail}"):
-                _waitsForChoice = true;
-                break;
-            case ["set", var value] when value.StartsWith("superusers=", StringComparison.Ordinal):
-                _hasPassword = true;
-                break;
-            case ["cryptomount", "-a"] or ["cryptomount", "-u", _]:
-                within.IsEncrypted = true;
-                break;
-        }
-    }
-
-    /// <summary>What happens at the next boot.</summary>
+    /// <summary>The entry of the next boot.</summary>
     /// <param name="variables">GRUB's environment.</param>
-    /// <param name="config">grub.cfg, which may be this menu itself.</param>
-    public GrubEntry FindNext(Dictionary<string, string> variables, GrubMenu? config)
+    public GrubEntry FindNext(IReadOnlyDictionary<string, string> variables)
     {
-        var path = variables.GetValueOrDefault(GrubVariables.Next) is { Length: > 0 } once
+        var path = ReadsNext && variables.GetValueOrDefault(GrubVariables.Next) is { Length: > 0 } once
             ? once
             : FindDefault(variables.GetValueOrDefault(GrubVariables.Saved, ""));
-        var entry = Follow(path) ?? throw NotInMenu(path);
+        return Follow(path) ?? throw NotInMenu(path);
+    }
+
+    /// <summary>What makes GRUB wait for you before it starts that entry.</summary>
+    public IEnumerable<BootObstacle> CheckQuestions(GrubEntry entry)
+    {
         const string Again = "in /etc/default/grub, and run update-grub or grub2-mkconfig";
-        var obstacles = new List<BootObstacle>();
-        if (config?._waitsForChoice == true)
-            obstacles.Add(new(Catalogue.RebootLoader, "GRUB waits for your choice", $"set GRUB_TIMEOUT=5 {Again}"));
-        if (_hasPassword && !entry.IsOpen)
-            obstacles.Add(new(Catalogue.RebootPassphrase, "GRUB has a password", "add --unrestricted to its entries"));
-        if (entry.IsEncrypted || config?._top.IsEncrypted == true)
-            obstacles.Add(new(Catalogue.RebootPassphrase, "GRUB unlocks a disk", "move /boot to a plain partition"));
-        return new(TryReleaseIn(entry.Kernel), entry.Arguments, obstacles);
+        if (WaitsForChoice)
+            yield return new(Catalogue.RebootLoader, "GRUB waits for your choice", $"set GRUB_TIMEOUT=5 {Again}");
+        if (HasPassword && !entry.IsOpen)
+            yield return new(Catalogue.RebootPassphrase, "GRUB has a password", "add --unrestricted to its entries");
+        if (entry.IsEncrypted || Top.IsEncrypted)
+            yield return new(Catalogue.RebootPassphrase, "GRUB unlocks a disk", "move /boot to a plain partition");
     }
 
     /// <summary>The release of a kernel's file, for example of /boot/vmlinuz-5.14.0-70.13.1.el9_0.x86_64.</summary>
@@ -179,8 +114,8 @@ internal sealed class GrubMenu
 
     private string FindDefault(string savedEntry)
     {
-        if (_default != SavedEntry)
-            return _default;
+        if (!IsSaved)
+            return Default;
         // If the saved entry was removed, GRUB starts the first one of the same submenu: run_menu() in its
         // grub-core/normal/menu.c.
         var submenu = savedEntry[..(savedEntry.LastIndexOf('>') + 1)];
@@ -206,15 +141,15 @@ internal sealed class GrubMenu
     public bool Starts(string path, string release) =>
         Follow(path) is { } entry && TryReleaseIn(entry.Kernel) == release;
 
-    private Entry? Follow(string path)
+    private GrubEntry? Follow(string path)
     {
         // A ">" inside of a name is written twice.
         var names = path.Replace(">>", "\0", StringComparison.Ordinal).Split('>');
-        return names.Aggregate<string, Entry?>(_top, (menu, name) => menu?.Find(name.Replace('\0', '>')));
+        return names.Aggregate<string, GrubEntry?>(Top, (menu, name) => menu?.Find(name.Replace('\0', '>')));
     }
 
     /// <summary>The ids that lead to the entry of a kernel, as <see cref="ReleaseOf"/> reads them.</summary>
-    public string EntryFor(string release) => Find(_top, release)
+    public string EntryFor(string release) => Find(Top, release)
         ?? throw new FormatException($"no entry in GRUB's menu starts the kernel {release}");
 
     /// <summary>The files in /boot that GRUB loads as the initramfs of a kernel.</summary>
@@ -245,19 +180,19 @@ internal sealed class GrubMenu
     /// <returns>Empty if grub.cfg itself makes it the default.</returns>
     public string[] ChangesForDefault(string release)
     {
-        if (_default == SavedEntry)
+        if (IsSaved)
             return [$"{GrubVariables.Saved}={EntryFor(release)}"];
-        return ReleaseOf(_default) == release
+        return ReleaseOf(Default) == release
             ? []
             : throw new FormatException(
-                $"grub.cfg always starts the entry \"{_default}\". Set GRUB_DEFAULT=saved in /etc/default/grub, and "
+                $"grub.cfg always starts the entry \"{Default}\". Set GRUB_DEFAULT=saved in /etc/default/grub, and "
                     + "run update-grub or grub2-mkconfig");
     }
 
-    private static string? Find(Entry menu, string release)
+    private static string? Find(GrubEntry menu, string release)
     {
         // RHEL names an entry MACHINE-RELEASE. boom adds MACHINE-SNAPSHOT-RELEASE, with the same kernel.
-        int Rank(Entry e) => e.Id.EndsWith($"-{release}", StringComparison.Ordinal) ? e.Id.Length : int.MaxValue;
+        int Rank(GrubEntry e) => e.Id.EndsWith($"-{release}", StringComparison.Ordinal) ? e.Id.Length : int.MaxValue;
         foreach (var entry in menu.Entries.OrderBy(Rank))
         {
             // Debian's first entry starts the newest kernel, which changes when another one is installed. The recovery
@@ -273,7 +208,8 @@ internal sealed class GrubMenu
         return null;
     }
 
-    private static string? TryReleaseIn(string path)
+    /// <summary>Null if the name of the file does not tell.</summary>
+    public static string? TryReleaseIn(string path)
     {
         const string Name = "vmlinuz-";
         const string Signed = ".efi.signed";
@@ -282,66 +218,5 @@ internal sealed class GrubMenu
             return null;
         var release = file[Name.Length..];
         return release.EndsWith(Signed, StringComparison.Ordinal) ? release[..^Signed.Length] : release;
-    }
-
-    // The id comes after a variable that contains "--id".
-    private static string? ReadId(List<string> words)
-    {
-        var option = words.FindIndex(word => word is "$menuentry_id_option" or "--id");
-        var joined = words.Find(word => word.StartsWith("--id=", StringComparison.Ordinal));
-        return option > 0 ? words[option + 1] : joined?["--id=".Length..];
-    }
-
-    // The words of a line without their quotes, which are those of a shell.
-    private static List<string> ReadWords(string line)
-    {
-        var words = new List<string>();
-        var word = new StringBuilder();
-        char? quote = null;
-        foreach (var c in $"{line} ")
-        {
-            var isEscaped = word.Length > 0 && word[^1] == '\\' && quote != '\'';
-            if (isEscaped)
-                word[^1] = c;
-            else if (c == quote)
-                quote = null;
-            else if (quote is null && c is '\'' or '"')
-                quote = c;
-            else if (quote is null && c == '#' && word.Length == 0)
-                break;
-            else if (quote is not null || !char.IsWhiteSpace(c))
-                word.Append(c);
-            else if (word.Length > 0)
-            {
-                words.Add(word.ToString());
-                word.Clear();
-            }
-        }
-
-        return words;
-    }
-
-    private sealed record Entry(string Id, string Title)
-    {
-        public string Kernel { get; set; } = "";
-
-        public IReadOnlyList<string> Initramfs { get; set; } = [];
-
-        public IReadOnlyList<string> Arguments { get; set; } = [];
-
-        /// <summary>It starts without GRUB's password.</summary>
-        public bool IsOpen { get; init; }
-
-        public bool IsEncrypted { get; set; }
-
-        public List<Entry> Entries { get; init; } = [];
-
-        /// <summary>Finds an entry of this submenu as GRUB does: by id, then by title, then by number.</summary>
-        public Entry? Find(string name) =>
-            Entries.Find(entry => entry.Id == name)
-            ?? Entries.Find(entry => entry.Title == name)
-            ?? (int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                ? Entries.ElementAtOrDefault(number)
-                : null);
     }
 }

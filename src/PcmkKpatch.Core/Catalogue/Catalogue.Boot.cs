@@ -2,10 +2,30 @@ namespace PcmkKpatch.Core;
 
 public static partial class Catalogue
 {
+    /// <summary>RHEL keeps its journal in memory, unless you have created /var/log/journal.</summary>
+    public static string WhereCrashesAre =>
+        "in /var/crash and /var/log/messages. If its journal survives a boot, also: journalctl -k -b -1";
+
     // The steps of a boot. You may know of a way that we do not see, so each can be set.
 
     public static readonly IssueKind RebootLoader = new(
         "reboot.loader", "{node} would not start its system after a reboot: {reason}", "on {node}, {remedy}")
+    { IsSettable = true, ActionRequired = true };
+
+    public static readonly IssueKind RebootNewKernel = new(
+        "reboot.new-kernel", "{node} might not start a new kernel: {reason}", "on {node}, {remedy}")
+    { IsSettable = true, ActionRequired = true };
+
+    public static readonly IssueKind RebootNoWayBack = new(
+        "reboot.no-way-back",
+        "if a new kernel fails to start, {node} does not return with its old one: {reason}",
+        "on {node}, {remedy}")
+    { IsSettable = true, Level = GateLevel.Warn, Severity = Severity.Warning };
+
+    public static readonly IssueKind RebootChanged = new(
+        "reboot.changed",
+        "the next boot of {node} differs from its last one, so it might fail: {reason}",
+        "on {node}, {remedy}. If you want the change, add reboot.changed=warn to gates until all nodes have booted")
     { IsSettable = true, ActionRequired = true };
 
     public static readonly IssueKind RebootPassphrase = new(
@@ -33,10 +53,11 @@ public static partial class Catalogue
         "{holder} holds the volume of {resource}, and the cluster does not end that. So {node} could be fenced when "
             + "it is drained",
         "on {node}, run: {command}. Or let the cluster manage it, ordered after {resource}")
-    { ActionRequired = true };
+    { IsSettable = true, ActionRequired = true };
 
     public static readonly IssueKind DrainVolumeUnknown = new(
         "drain.volume-unknown",
         "it is unknown what holds the cluster's volumes on {node}: {reason}",
-        "see: lsns --type mnt; findmnt --task PID");
+        "see: lsns --type mnt; findmnt --task PID")
+    { IsSettable = true };
 }

@@ -9,7 +9,7 @@ public static partial class Catalogue
         "reboot.modules-needed", "{node} needs kernel modules that {kernel} does not have: {modules}", InstallModules)
     { IsSettable = true, ActionRequired = true };
 
-    // These only warn, because another minor release may have renamed or merged a module.
+    // This only warns, because another minor release may have renamed or merged a module.
 
     public static readonly IssueKind RebootModulesMissing = new(
         "reboot.modules-missing", "{node} uses kernel modules that {kernel} does not have: {modules}", InstallModules)
@@ -19,5 +19,5 @@ public static partial class Catalogue
         "reboot.modules-unknown",
         "it is unknown whether the next kernel of {node} has the modules that are in use: {reason}",
         "have the list of its modules written: depmod RELEASE")
-    { IsSettable = true, Level = GateLevel.Warn, Severity = Severity.Warning, ActionRequired = true };
+    { IsSettable = true, ActionRequired = true };
 }

@@ -274,7 +274,7 @@ public static partial class Catalogue
         "reboot.cluster-disabled",
         "{node} would not return to the cluster after a reboot, because Pacemaker is not started at boot",
         "pcs cluster enable {node}")
-    { ActionRequired = true };
+    { IsSettable = true, ActionRequired = true };
 
     public static readonly IssueKind RebootSbdDisabled = new(
         "reboot.sbd-disabled",
@@ -314,7 +314,7 @@ public static partial class Catalogue
         "systemd would start these services when {node} boots, so the cluster would find them active on two nodes, and "
             + "restart them: {units}",
         "on each node, run: systemctl disable {units}. The cluster still starts them")
-    { ActionRequired = true };
+    { IsSettable = true, ActionRequired = true };
 
     public static readonly IssueKind RebootStartState = new(
         "reboot.start-state",
@@ -346,7 +346,7 @@ public static partial class Catalogue
         "reboot.twice",
         "because of {file}, {node} would reboot twice, and might then run its old kernel",
         "put {node} in standby and reboot it yourself, or delete {file}")
-    { ActionRequired = true };
+    { IsSettable = true, ActionRequired = true };
 
     public static readonly IssueKind RebootKernelIncomplete = new(
         "reboot.kernel-incomplete",

@@ -86,6 +86,11 @@ public sealed partial record Preflight
             yield return issue;
     }
 
+    // The kernel of an undo has run before.
+    private IEnumerable<Issue> CheckNewKernel() => Work.ChangesKernel && !IsUndo
+        ? RebootSafety.CheckNewKernel(Ports.BootLoader, Work.Find<BootKernel>()!.From, Node)
+        : [];
+
     private IEnumerable<Issue> CheckKernelFiles(BootKernel planned)
     {
         if (Ports.BootLoader.CheckFiles(planned.To) is { } problem)

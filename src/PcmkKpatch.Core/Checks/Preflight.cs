@@ -37,6 +37,7 @@ public sealed partial record Preflight(NodePorts Ports, Policy Policy, string No
         new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckSameKernel)),
         new(Scope.Reboot, Stage.Acquire, on => RebootSafety.CheckSetup(on.Ports, on.Cluster, on.Node)),
         new(Scope.Reboot, Always, on => on.CheckInhibitor()),
+        new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.CheckNewKernel()),
         new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckKernelFiles)),
         new(Scope.Reboot, Stage.Acquire | Stage.Gate, on => on.ForRebootAlone(on.CheckPatchesForNewKernel)),
         new(Scope.Reboot, Stage.Gate, on => on.CheckChosenPatch()),

@@ -34,7 +34,10 @@ public sealed record ClusterStart(
 /// <param name="Kind">Its issue, which has the placeholders node, reason and remedy.</param>
 /// <param name="Reason">What it is.</param>
 /// <param name="Remedy">What you do about it.</param>
-public sealed record BootObstacle(IssueKind Kind, string Reason, string Remedy);
+public sealed record BootObstacle(IssueKind Kind, string Reason, string Remedy)
+{
+    public Issue ToIssue(string node) => Kind.With(node, Reason, Remedy);
+}
 
 /// <summary>A kernel whose file or initramfs is missing or damaged.</summary>
 public sealed record IncompleteKernel(string Release, string Problem);

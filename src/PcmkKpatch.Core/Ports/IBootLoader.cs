@@ -14,6 +14,11 @@ public interface IBootLoader
     string? FindWhyNoPatches(string release);
 
     /// <summary>
+    /// Would a new kernel start, and would the running one return if it fails? Changes nothing, and does not throw.
+    /// </summary>
+    IReadOnlyList<BootObstacle> CheckNewKernel(string running);
+
+    /// <summary>
     /// Checks the files of an installed kernel. If /boot was full, they are incomplete, but the package is installed.
     /// </summary>
     /// <returns>Null if they are complete, otherwise what is wrong or unknown. Does not throw.</returns>

@@ -151,7 +151,8 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
             others.Clear();
         var issues = UpdateChecks.CheckVersions(Node, ports.Updater.ReadInstalled(), prepared, others);
         var isUntouched = request.Kind == UpdateKind.CatchUp && prepared.IsEmpty;
-        return ReadyUnless(request, issues.FirstOrDefault() ?? (isUntouched ? null : FindWhyNoReboot(policy)));
+        var obstacle = issues.FirstOrDefault() ?? (isUntouched ? null : FindWhyNoReboot(policy, prepared));
+        return ReadyUnless(request, obstacle);
     }
 
     private UpdateRequest ReadyUnless(UpdateRequest request, Issue? issue) => issue is null
@@ -159,10 +160,14 @@ internal sealed class UpdatePreparation(NodePorts ports, Func<Moment> clock)
         : request.WithRefusal(Node, $"{issue}; {issue.Command ?? issue.Remedy}");
 
     // Otherwise this node would wait for you when the others are updated already. What is unknown is asked again then.
-    private Issue? FindWhyNoReboot(Policy policy)
+    private Issue? FindWhyNoReboot(Policy policy, PreparedUpdate? prepared = null)
     {
         var levels = policy.Levels(DrainMode.Standby, reboots: true);
-        return RebootSafety.CheckSetup(ports, ports.Cluster.Read(asksDc: false), Node).FirstOrDefault(issue =>
+        var ofKernel = prepared is { IsUndo: false } && prepared.Kernel != prepared.Running
+            ? RebootSafety.CheckNewKernel(ports.BootLoader, prepared.Running, Node)
+            : [];
+        var issues = RebootSafety.CheckSetup(ports, ports.Cluster.Read(asksDc: false), Node).Concat(ofKernel);
+        return issues.FirstOrDefault(issue =>
             levels.LevelOf(issue) == GateLevel.Refuse && !issue.Id.EndsWith(".unknown", StringComparison.Ordinal));
     }
 

@@ -17,11 +17,17 @@ public sealed class BootPathTests
     [TestCase($"sed -i '$d' {Config}", "reboot.loader")]
     [TestCase($"sed -i '/menuentry/,$d' {Config}", "reboot.loader")]
     [TestCase($"sed -i s/timeout=5/timeout=-1/ {Config}", "reboot.loader")]
-    [TestCase($"sed -i 's/quiet/single/' {Config}", "reboot.loader")]
-    [TestCase($"sed -i 's/quiet/rd.break=mount/' {Config}", "reboot.loader")]
+    [TestCase($"sed -i 's/quiet/single/' {Config}", "reboot.changed")]
+    [TestCase($"sed -i 's/quiet/rd.break=mount/' {Config}", "reboot.changed")]
+    [TestCase($"sed -i 's/quiet/fips=1/' {Config}", "reboot.changed")]
+    [TestCase($"sed -i 's/quiet/nocluster/' {Config}", "reboot.changed")]
+    [TestCase("echo BOOT_IMAGE=old net.ifnames=0 >/run/cmdline", "reboot.changed")]
+    [TestCase("echo BOOT_IMAGE=old rd.break rd.lvm.lv=rhel/gone >/run/cmdline", "")]
+    [TestCase($"sed -i 's/quiet/fips=1/' {Config}; echo BOOT_IMAGE=old fips=1 >/run/cmdline", "")]
+    [TestCase($"sed -i 's/quiet/audit=1 transparent_hugepage=never/' {Config}", "")]
     [TestCase($"sed -i 's/quiet/rd.shell=0 rd.emergency=reboot/' {Config}", "")]
-    [TestCase($"sed -i 's/quiet/systemd.unit=rescue.target/' {Config}", "reboot.cluster-blocked")]
-    [TestCase($"sed -i 's/quiet/root={Gone}/' {Config}", "reboot.mount")]
+    [TestCase($"sed -i 's/quiet/systemd.unit=rescue.target/' {Config}", "reboot.changed reboot.cluster-blocked")]
+    [TestCase($"sed -i 's/quiet/root={Gone}/' {Config}", "reboot.changed reboot.mount")]
     [TestCase($"sed -i 's,quiet,rd.lvm.lv=rhel/swap,' {Config}", "reboot.mount")]
     [TestCase($"sed -i '1i set superusers=root' {Config}", "reboot.passphrase")]
     [TestCase($"sed -i -e '1i set superusers=root' -e 's/--id/--unrestricted --id/' {Config}", "")]
@@ -46,6 +52,8 @@ public sealed class BootPathTests
     [TestCase("/dev/sdz1 /data ext4 defaults 0 2", "reboot.mount")]
     [TestCase("/swapfile none swap sw 0 0", "reboot.mount")]
     [TestCase("UUID=$uuid /data xfs defaults 0 2", "reboot.mount")]
+    [TestCase("UUID=$uuid /data ext4 defaults # the data", "")]
+    [TestCase($"{Gone} /data ext4 defaults 0 # the data", "reboot.mount")]
     [TestCase("UUID=$uuid /data ext4 defaults, nofail 0 2", "reboot.unknown")]
     public void each_disk_that_fstab_needs_must_be_there(string lines, string ids) => BootNode.Run(node =>
     {
@@ -161,9 +169,30 @@ public sealed class BootPathTests
     [Test]
     public void libvirt_must_not_start_a_machine_of_the_cluster() => BootNode.Run(node =>
     {
-        node.Managed.Add(new("guest", ManagedKind.Machine, "/srv/guest.xml"));
+        node.Managed.Add(new("guest", ManagedKind.Machine, "/srv/my guest.xml"));
         node.Expect("");
-        node.Do("install -D /dev/null /etc/libvirt/qemu/autostart/guest.xml");
+        node.Do("install -D /dev/null '/etc/libvirt/qemu/autostart/my guest.xml'");
+        node.Expect("reboot.managed");
+        Assert.That(node.Check()[0].Remedy, Does.EndWith("virsh autostart --disable 'my guest'"));
+    });
+
+    [TestCase("/dev/null", "")]
+    [TestCase("/dev/null;/dev/zero;/dev/gone", "")]
+    [TestCase("/dev/gone", "reboot.cluster-blocked")]
+    [TestCase("/dev/null;/dev/gone;/dev/lost", "reboot.cluster-blocked")]
+    public void sbd_must_find_enough_of_its_disks(string disks, string ids) => BootNode.Run(node =>
+    {
+        node.Unit("sbd.service", "UnitFileState=enabled");
+        node.Do($"echo 'SBD_DEVICE=\"{disks}\"' >/etc/default/sbd");
+        node.Expect(ids);
+    });
+
+    [Test]
+    public void fstab_must_not_mount_a_device_that_any_agent_names() => BootNode.Run(node =>
+    {
+        node.Managed.Add(new("target", ManagedKind.UsedDevice, node.AddDisk()));
+        node.Expect("");
+        node.Do("mkfs.ext4 -q -U $uuid $disk; echo UUID=$uuid /mnt ext4 nofail >/etc/fstab");
         node.Expect("reboot.managed");
     });
 

@@ -1,5 +1,5 @@
+using PcmkKpatch.ToolTests.Livepatch;
 using PcmkKpatch.ToolTests.Support;
-using static PcmkKpatch.ToolTests.Livepatch.BootLoaderTests;
 
 namespace PcmkKpatch.ToolTests.Input;
 
@@ -33,66 +33,28 @@ public sealed class FileTests
     [TestCase("/mine/vmlinuz-1", "/mine/initrd", "/boot/mine/vmlinuz-1")]
     public void an_initramfs_may_be_in_a_folder_of_its_own(string kernel, string initramfs, string onDisk)
     {
-        var menu = GrubMenu.ParseConfig($"menuentry a --id=b {{ # mine\nlinux {kernel}\ninitrd {initramfs}\n}}");
+        var menu = GrubMenuTests.Parse($"menuentry a --id=b {{ # mine\nlinux {kernel}\ninitrd {initramfs}\n}}");
 
         Assert.That(menu.EntryFor("1"), Is.EqualTo("b"));
         Assert.That(menu.InitramfsOf("1", path => path == onDisk).Single(), Is.EqualTo("/boot/mine/initrd"));
     }
 
-    // grubby shows the files in /boot/loader/entries in both cases.
-    [TestCase("", "classic-old")]
-    [TestCase("blscfg", $"{Machine}-{Old}")]
-    public void without_entry_files_the_names_are_those_of_grubs_own_menu(string line, string id) => OnRhel("xfs", () =>
-    {
-        File.WriteAllText("/etc/default/grub", "GRUB_DEFAULT=saved\nGRUB_ENABLE_BLSCFG=\"false\"\n");
-        File.WriteAllText("/boot/grub2/grub.cfg", $$"""
-            set default="${saved_entry}"
-            {{line}}
-            menuentry 'New' $menuentry_id_option 'classic-new' {
-                linux /vmlinuz-{{New}}
-            }
-            menuentry 'Old' $menuentry_id_option 'classic-old' {
-                linux /vmlinuz-{{Old}}
-            }
-            """);
-        var loader = new BootLoader();
-
-        Assert.That(loader.TryOnce(New, afterwards: Old), Is.Null);
-        Assert.That(File.ReadAllLines("/boot/grub2/grubenv"), Does.Contain($"saved_entry={id}"));
-        Assert.That(loader.ReadNextKernel().OrNull(), Is.EqualTo(New));
-        Assert.That(loader.SetDefault(Old), Is.Null);
-        Assert.That(loader.ReadNextKernel().OrNull(), Is.EqualTo(Old));
-    });
-
-    [TestCase("if true; then\n  . /boot/more\nfi; echo hello; false")]
-    [TestCase("GRUB_DEFAULT=$(echo saved)")]
-    public void the_settings_of_grub_are_what_sh_makes_of_them(string file) => OnRhel("xfs", () =>
-    {
-        File.WriteAllText("/boot/more", "GRUB_DEFAULT=${UNSET:-saved}");
-        File.WriteAllText("/etc/default/grub", file);
-
-        Assert.That(GrubSettings.Read(), Is.EqualTo(new GrubSettings("saved", "")));
-    });
-
-    [TestCase("GRUB_DEFAULT=saved\nA='secret\n", "sh cannot run it")]
-    [TestCase("exit 0\nGRUB_DEFAULT=saved\n", "sh cannot run it")]
-    [TestCase("GRUB_DEFAULT=saved\r\n", "it has the line endings of Windows")]
-    public void a_setting_of_grub_that_is_not_clear_is_unknown(string file, string why) => OnRhel("xfs", () =>
-    {
-        File.WriteAllText("/etc/default/grub", file);
-
-        Assert.That(new BootLoader().ReadNextKernel().Unknown, Does.StartWith($"/etc/default/grub: {why}"));
-    });
-
     [Test]
-    public void settings_of_grub_that_others_can_change_are_not_run() => OnRhel("xfs", () =>
+    public void a_large_patch_is_copied_and_compared_without_being_read_whole()
     {
-        File.WriteAllText("/etc/default/grub", "touch /boot/was-run");
-        Shell.Run("chmod", ["o+w", "/etc/default/grub"]);
+        using var folder = new TempFolder();
+        var (patch, copy) = (folder.At("patch"), folder.At("copy"));
+        using (var file = File.Create(patch))
+            file.SetLength(20 << 20);
+        var before = GC.GetAllocatedBytesForCurrentThread();
 
-        Assert.That(new BootLoader().ReadNextKernel().Unknown, Does.StartWith("/etc/default/grub: not run"));
-        Assert.That(File.Exists("/boot/was-run"), Is.False);
-    });
+        Files.Copy(patch, copy, Files.ForRoot);
+
+        Assert.That(Files.AreEqual(patch, copy));
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(1 << 20));
+        Shell.Script("printf x | dd of=$1 bs=1 seek=20000000 conv=notrunc", copy);
+        Assert.That(Files.AreEqual(patch, copy), Is.False);
+    }
 
     [TestCase("[commands]\napply_updates = Yes\n", true)]
     [TestCase("[commands]\napply_updates = \"true\"\n", true)]

@@ -63,18 +63,14 @@ public static class FuzzTargets
         _ = ModuleReader.BuildIdIn(input);
     }
 
-    private static void ReadMenu(string text)
+    private static void ReadMenu(string text) => MayRefuse<FormatException>(() =>
     {
-        foreach (var menu in (GrubMenu[])[GrubMenu.ParseConfig(text), GrubMenu.ParseGrubby(text, "saved")])
-        {
-            MayRefuse<FormatException>(() =>
-            {
-                var release = menu.DefaultRelease(text.Split('\n')[^1]);
-                _ = menu.ChangesForDefault(release);
-                _ = menu.InitramfsOf(release, _ => false);
-            });
-        }
-    }
+        var script = new GrubScript(GrubVariables.Parse(text), _ => text, () => [("a-1-1", text)]);
+        var menu = script.Parse(text);
+        var release = menu.DefaultRelease(text.Split('\n')[^1]);
+        _ = menu.ChangesForDefault(release);
+        _ = menu.InitramfsOf(release, _ => false);
+    });
 
     private static void ReadTimes(string text)
     {

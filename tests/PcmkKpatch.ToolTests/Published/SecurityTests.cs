@@ -99,12 +99,22 @@ internal sealed class SecurityTests : IDisposable
         Assert.That(unit, Has.None.Match(Harmful));
     }
 
-    // GRUB's settings are a script, and dnf is a library of Python. Only a constant may ask them.
+    [Test]
+    public void the_unit_of_a_deep_check_is_confined_like_the_worker()
+    {
+        static IEnumerable<string> ReadLimits(string name) => File
+            .ReadLines(Sources.Path($"rpm/dist/usr/lib/systemd/system/pcmk-kpatch-{name}.service.in"))
+            .SkipWhile(line => line != "NoNewPrivileges=yes").TakeWhile(line => line.Length > 0);
+
+        Assert.That(ReadLimits("prove"), Is.Not.Empty.And.EqualTo(ReadLimits("run")));
+    }
+
+    // dnf is a library of Python. Only a constant may ask it.
     [Test]
     public void no_source_calls_a_shell_or_passes_a_value_to_an_interpreter()
     {
-        const string Constant = "(?s)(?<=const string Ask =.*)(\"sh\", \\[)?\"-c\", Ask\\]";
-        string Read(string file) => Path.GetFileName(file) is "GrubSettings.cs" or "Dnf.cs"
+        const string Constant = "(?s)(?<=const string Ask =.*)\"-c\", Ask\\]";
+        string Read(string file) => Path.GetFileName(file) is "Dnf.cs"
             ? Regex.Replace(File.ReadAllText(file), Constant, "")
             : File.ReadAllText(file);
         foreach (var file in Directory

@@ -93,16 +93,18 @@ echo "kernel-core-%{version} $(pgrep -x 'corosync|pacemakerd' >/dev/null && echo
 # What depmod and kernel-install do.
 %posttrans core
 (cd %{folder} && find . -name '*.ko' -printf '%%P:\n' >modules.dep)
-if command -v grubby >/dev/null; then
+# IMAGE_ID is the machine id of the image from which a node was made.
+if command -v grub2-editenv >/dev/null; then
+    entry=${IMAGE_ID:-$(cat /etc/machine-id)}-%{uname}
     cp %{folder}/vmlinuz /boot/vmlinuz-%{uname}
     echo initramfs >/boot/initramfs-%{uname}.img
-    [ ! -d /boot/loader/entries ] || printf '%%s\n' 'title RHEL (%{uname})' 'version %{uname}' 'linux /vmlinuz-%{uname}' \
-        'initrd /initramfs-%{uname}.img $tuned_initrd' >/boot/loader/entries/$(cat /etc/machine-id)-%{uname}.conf
-    grubby --set-default /boot/vmlinuz-%{uname}
+    printf '%%s\n' 'title RHEL (%{uname})' 'version %{uname}' 'linux /vmlinuz-%{uname}' \
+        'initrd /initramfs-%{uname}.img $tuned_initrd' 'options $kernelopts $tuned_params' >/boot/loader/entries/$entry.conf
+    grub2-editenv - set saved_entry=$entry
 fi
 
 %preun core
-! command -v grubby >/dev/null || rm -f /boot/vmlinuz-%{uname} /boot/initramfs-%{uname}.img /boot/loader/entries/*-%{uname}.conf
+! command -v grub2-editenv >/dev/null || rm -f /boot/vmlinuz-%{uname} /boot/initramfs-%{uname}.img /boot/loader/entries/*-%{uname}.conf
 rm -f %{folder}/modules.dep
 
 %files

@@ -26,7 +26,12 @@ internal sealed class BootNode
         echo kernel >/boot/vmlinuz-$1
         echo /usr/bin/bash | cpio --create --format=newc --quiet | gzip -1 >/boot/initrd.img-$1
         cat >/boot/grub/grub.cfg <<end
-        set default="0"
+        load_env
+        if [ "\${next_entry}" ] ; then
+          set default="\${next_entry}"
+        else
+          set default="0"
+        fi
         if [ "\${recordfail}" = 1 ] ; then
           set timeout=-1
         else
@@ -37,6 +42,8 @@ internal sealed class BootNode
           initrd /boot/initrd.img-$1
         }
         end
+        echo "BOOT_IMAGE=/boot/vmlinuz-$1 ro quiet" >/run/cmdline
+        mount --no-mtab --bind /run/cmdline /proc/cmdline
         """;
 
     private const string Systemctl =

@@ -221,6 +221,14 @@ internal sealed class Sandbox : IDisposable
     /// <summary>This is n1, without quorum: before Pacemaker 2.1.7 crm_node has an exit code for that.</summary>
     public void WithoutQuorum() => Tool("crm_node", "case $1 in --name) echo n1;; *) echo 0; exit 106;; esac");
 
+    /// <summary>GRUB has this menu, and no variables.</summary>
+    public void HaveGrub(string config)
+    {
+        Tool("grub2-editenv", "exit 0");
+        Lay(_folder.At("boot/grub2/grub.cfg"), config);
+        Mounts += "\nmount --bind \"$box/boot\" /boot";
+    }
+
     /// <summary>Takes a tool away.</summary>
     public void Without(string name) => File.Delete(_folder.At($"tools/{name}"));
 

@@ -30,7 +30,7 @@ internal sealed class RebootSteps(RunContext context) : ChangeSteps(context)
         // Only the boot loader knows which kernel a hook has installed.
         if (!run.Work.IsPredictable)
             planned = planned with { To = Ports.BootLoader.ReadNextKernel().OrNull() ?? planned.From };
-        return (PrepareBootLoader(planned) ?? FindWhyNoReturn(run)) is { } failure
+        return (PrepareBootLoader(planned, run.Policy) ?? FindWhyNoReturn(run)) is { } failure
             ? ParkAfterUpdate(run.With(planned), failure)
             : GoToNext(WithRebootRequested(run, planned, Fact.Try(Ports.Kernel.Read).OrNull()));
     }
@@ -124,8 +124,12 @@ internal sealed class RebootSteps(RunContext context) : ChangeSteps(context)
         var planned = Planned(run);
         // If the boot loader cannot try a kernel once, the new one is the default already. Ask twice, because the first
         // call may fail after it has made the change.
-        if (planned.DefaultKernel == DefaultKernel.Old && !TryOnce(planned) && !TryOnce(planned))
-            return AtOnce(run.With(planned with { DefaultKernel = DefaultKernel.New }));
+        if (planned.DefaultKernel == DefaultKernel.Old && TryOnce(planned) is not null && TryOnce(planned) is { } why)
+        {
+            var lasting = run.With(planned with { DefaultKernel = DefaultKernel.New });
+            return Wait(lasting, TimeSpan.Zero, $"{planned.To} starts at every boot from now on, because {why}");
+        }
+
         // A parked node has its patch on probation, so that a reboot quarantines it. But you have blamed the update.
         if (run.Work.IsUndo)
             Probation.EndForShutdown();
@@ -143,15 +147,16 @@ internal sealed class RebootSteps(RunContext context) : ChangeSteps(context)
         IsRequested = true,
     });
 
-    private bool TryOnce(BootKernel planned) =>
-        Ports.BootLoader.TryOnce(planned.To, afterwards: planned.From) is null;
+    private string? TryOnce(BootKernel planned) => Ports.BootLoader.TryOnce(planned.To, afterwards: planned.From);
 
     // The kernel that was installed last has become the default, and it may be another one. Null if all is well.
-    private string? PrepareBootLoader(BootKernel planned)
+    private string? PrepareBootLoader(BootKernel planned, Policy policy)
     {
         var isKnown = Ports.BootLoader.ReadNextKernel().IsKnown(out var next, out _);
         // Not every machine has a boot loader that we know. Phase rejoin checks the kernel anyway.
-        if (!isKnown && planned.To == planned.From)
+        var isAccepted = policy.Levels(DrainMode.Standby).LevelOf(Catalogue.RebootNewKernel.With("", "", ""))
+            != GateLevel.Refuse;
+        if (!isKnown && (planned.To == planned.From || isAccepted))
             return null;
         // Each is asked twice, because a tool that fails once must not park the node.
         string? Prepare() => Ports.BootLoader.CheckFiles(planned.To)

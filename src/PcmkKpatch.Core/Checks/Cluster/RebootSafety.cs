@@ -23,6 +23,10 @@ public static class RebootSafety
     public static IEnumerable<Issue> CheckSetup(NodePorts ports, ClusterView view, string node) =>
         CheckSetup(ports, view, node, mayBeOld: true);
 
+    /// <summary>What matters in addition if the node is to start another kernel than the running one.</summary>
+    public static IEnumerable<Issue> CheckNewKernel(IBootLoader loader, string running, string node) =>
+        loader.CheckNewKernel(running).Select(obstacle => obstacle.ToIssue(node));
+
     /// <summary>
     /// Why a node must not reboot after its packages have changed. Null if it may. The cluster is stopped there, so it
     /// cannot tell what it manages. But an update does not enable what you have disabled.
@@ -74,7 +78,7 @@ public static class RebootSafety
     private static IEnumerable<Issue> CheckSteps(ClusterStart start, string node)
     {
         var issues = start.Steps.SelectMany(step => step.IsKnown(out var obstacles, out var unknown)
-            ? obstacles.Select(obstacle => obstacle.Kind.With(node, obstacle.Reason, obstacle.Remedy))
+            ? obstacles.Select(obstacle => obstacle.ToIssue(node))
             : [Catalogue.RebootUnknown.With(node, unknown)]);
         return start.IncompleteKernel is { } kernel
             ? issues.Append(Catalogue.RebootKernelIncomplete.With(node, kernel.Release, kernel.Problem))

@@ -90,7 +90,7 @@ public static class KpatchChecks
             yield return Catalogue.KpatchDropIn.With(DropIn);
     }
 
-    private static IEnumerable<Issue> CheckUpdates(Fact<Triggers> read, Fact<string?> package)
+    public static IEnumerable<Issue> CheckUpdates(Fact<Triggers> read, Fact<string?> package)
     {
         if (!read.IsKnown(out var triggers, out var unknown))
             yield return Catalogue.KpatchTriggersUnknown.With(unknown);

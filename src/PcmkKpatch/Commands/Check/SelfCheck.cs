@@ -48,7 +48,7 @@ internal static class SelfCheck
             InUpdates = Fact.Known<string?>(null),
         };
         var others = HostChecks.Check(HostReader.Read()).Concat(AdminProgram.CheckFiles(policy));
-        return new(kpatch, [.. FindQuarantined(ports)], [.. others, .. CheckCibOnDisk()]);
+        return new(kpatch, [.. FindQuarantined(ports)], [.. others, .. CheckCibOnDisk(), .. CheckBoot(ports, policy)]);
     }
 
     /// <param name="ports">This node.</param>
@@ -95,6 +95,17 @@ internal static class SelfCheck
         var reason = found.IsKnown(out var files, out var unknown) ? files : unknown;
         return reason.Length > 0 ? [Catalogue.KpatchQuarantined.With(reason)] : [];
     }
+
+    // Only an update would be refused, and this cluster may never get one. But it is not just "ready".
+    private static List<Issue> CheckBoot(NodePorts ports, Policy policy) => Fact.Try(() =>
+    {
+        var levels = policy.Levels(policy.Drain);
+        var issues = BootLoader.IsInstalled
+            ? RebootSafety.CheckNewKernel(ports.BootLoader, ports.Kernel.Read().Release, ports.Host.NameOfNode())
+            : [];
+        return issues.Where(issue => levels.LevelOf(issue) != GateLevel.Off)
+            .Select(issue => issue with { Severity = Severity.Warning }).ToList();
+    }).OrNull() ?? [];
 
     // If the CIB cannot be read, other checks report that.
     private static IEnumerable<Issue> CheckCibOnDisk() =>

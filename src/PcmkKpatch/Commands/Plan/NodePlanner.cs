@@ -249,7 +249,10 @@ internal sealed class NodePlanner(
         if (purpose == PlanPurpose.Rollout && plan.Due != false && Published.TryGetValue(node.Name, out var found))
         {
             var levels = policy.Levels(policy.Drain);
-            issues.AddRange(PublishedWork.FindIssues(node, found, levels)
+            var ofKernel = plan.NewKernel is null || plan.NewKernel == plan.Kernel
+                ? []
+                : PublishedWork.FindOfNewKernel(found);
+            issues.AddRange(PublishedWork.FindIssues(node, found, levels).Concat(ofKernel)
                 .Select(issue => levels.LevelOf(issue) == GateLevel.Refuse ? WithAge(issue, node, found) : issue));
         }
 

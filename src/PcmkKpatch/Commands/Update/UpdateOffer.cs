@@ -79,7 +79,7 @@ internal sealed class UpdateOffer(PlanReport plan, ClusterView view, IReadOnlyLi
     public void Print(UpdateProposal proposal, UpdateRequest request)
     {
         // They come first, so that nothing stands between the facts and the question.
-        foreach (var (head, text) in ListWarnings(warnings, request.IsUndo))
+        foreach (var (head, text) in ListWarnings(proposal.Warnings, request.IsUndo))
             Write(head, text);
         if (!request.AsksForHook)
             PrintPackages(proposal);

@@ -80,6 +80,7 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
             draft = draft with { Kernel = proposal.Kernel, Nodes = nodes };
             Require(draft.Until is null ? null : UpdateStatus.FindWhyNoRoom(draft, policy));
             proposal = offer.Complete(proposal, draft, policy);
+            proposal = proposal with { Warnings = [.. proposal.Warnings.Concat(CheckKernel(proposal, draft, policy))] };
             if (!wish.AsJson)
                 offer.Print(proposal, draft);
             request = wait is null ? draft : null;
@@ -90,6 +91,18 @@ internal sealed class UpdateRequester(Services services, IUpdates updates, Updat
         {
             return UpdateReport.Refuse(refused.Issue);
         }
+    }
+
+    // This node looks now. The others have published what they found, and look again before the first drain.
+    private IEnumerable<Issue> CheckKernel(UpdateProposal proposal, UpdateRequest draft, Policy policy)
+    {
+        var (node, levels) = (_cluster.Value.LocalNode, policy.Levels(DrainMode.Standby));
+        if (draft.IsUndo || proposal.OfNodes.FirstOrDefault(one => one.Node == node) is not { } own
+            || own.Kernel == own.Running)
+            return [];
+        var issues = RebootSafety.CheckNewKernel(new BootLoader(), own.Running, node).ToList();
+        Require(issues.Find(issue => levels.LevelOf(issue) == GateLevel.Refuse));
+        return issues.Select(levels.Weigh).OfType<Issue>().Where(one => proposal.Warnings.All(old => old.Id != one.Id));
     }
 
     // The request without its kernel and its nodes, what finds them out, and what it would have to wait for.

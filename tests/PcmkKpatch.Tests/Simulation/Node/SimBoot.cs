@@ -42,6 +42,9 @@ internal sealed class SimBoot
     /// <summary>Why there are no live patches for the newer kernel. Null if there are some.</summary>
     public string? WhyNoPatches { get; set; }
 
+    /// <summary>If false, the product knows nothing about the boot loader.</summary>
+    public bool IsGrub { get; set; } = true;
+
     /// <summary>GRUB can write its environment, so it can try a kernel once.</summary>
     public bool CanTryOnce { get; set; } = true;
 
@@ -55,7 +58,7 @@ internal sealed class SimBoot
 
     public string? TryOnce(string release, string? afterwards)
     {
-        if (!CanTryOnce)
+        if (!CanTryOnce || !IsGrub)
             return "GRUB cannot write to this file system";
         (DefaultKernel, KernelOnce) = (afterwards ?? DefaultKernel, release);
         return null;

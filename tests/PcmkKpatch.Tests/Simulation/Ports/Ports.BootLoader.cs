@@ -7,7 +7,8 @@ internal sealed partial class SimPorts
     {
         try
         {
-            return Call("BootLoader.ReadNextKernel", () => Fact.Known(node.Disk.Boot.NextKernel));
+            return Call("BootLoader.ReadNextKernel", () =>
+                node.Disk.Boot.IsGrub ? Fact.Known(node.Disk.Boot.NextKernel) : Fact.Unknown<string>("no GRUB"));
         }
         catch (ToolFailedException e)
         {
@@ -17,6 +18,13 @@ internal sealed partial class SimPorts
 
     string? IBootLoader.FindWhyNoPatches(string release) =>
         release == SimKernel.NewerRelease ? node.Disk.Boot.WhyNoPatches : null;
+
+    IReadOnlyList<BootObstacle> IBootLoader.CheckNewKernel(string running) => node.Disk.Boot switch
+    {
+        { IsGrub: false } => [new(Catalogue.RebootNewKernel, "it does not boot with GRUB", "install it by hand")],
+        { CanTryOnce: false } => [new(Catalogue.RebootNoWayBack, "GRUB cannot write there", "be at its console")],
+        _ => [],
+    };
 
     string? IBootLoader.CheckFiles(string release) => Words("BootLoader.CheckFiles", () => null);
 

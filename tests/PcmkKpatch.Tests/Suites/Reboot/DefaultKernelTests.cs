@@ -66,6 +66,17 @@ public sealed class DefaultKernelTests
     }
 
     [Test]
+    public void the_log_says_why_a_kernel_is_not_only_tried_once()
+    {
+        var story = Story.WithNewKernel();
+        story.A.Disk.Boot.CanTryOnce = false;
+
+        story.Until(() => !story.A.PoweredOn, "it reboots");
+
+        Assert.That(story.World.Trace.ToString(), Does.Contain("because GRUB cannot write to this file system"));
+    }
+
+    [Test]
     public void a_kernel_that_cannot_be_tried_once_and_fails_is_not_started_on_another_node()
     {
         var story = Story.WithNewKernel();

@@ -243,6 +243,27 @@ public sealed partial class UpdateTests
     }
 
     [Test]
+    public void a_node_without_grub_refuses_a_new_kernel_before_any_drain()
+    {
+        var story = Requested();
+        story.B.Disk.Boot.IsGrub = false;
+
+        Assert.That(ExpectRefusal(story).Reason, Does.Contain("(reboot.new-kernel)"));
+    }
+
+    [TestCase(SimKernel.Release, "")]
+    [TestCase(SimKernel.NewerRelease, "reboot.new-kernel=warn")]
+    public void a_node_without_grub_is_updated_if_its_kernel_stays_or_you_allow_it(string kernel, string gates)
+    {
+        var story = Requested(new WorldOptions { Policy = Timing.Policy with { Gates = gates } }, kernel);
+        story.B.Disk.Boot.IsGrub = false;
+
+        story.Until(() => story.World.Admin.Updates.Request is null, "the update has ended");
+
+        Assert.That((story.B.Kernel.Running, story.B.BootCount), Is.EqualTo((kernel, 2)));
+    }
+
+    [Test]
     public void a_record_that_is_lost_after_the_token_was_taken_refuses_the_run()
     {
         var story = Requested();

@@ -8,7 +8,7 @@ internal sealed partial class PlanTests
     [TestCase("exit 0", null)]
     [TestCase(
         "env | grep -v -e ^PWD= -e ^SHLVL= -e ^_= | sort | tr '\\n' ' ' ; exit 1",
-        "CIB_file=CIB LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin PCMK_KPATCH_BUILD=[0-9a-f]{40} "
+        "CIB_file=CIB LC_ALL=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bin PCMK_KPATCH_BUILD=[0-9a-f]{40} "
             + "PCMK_KPATCH_KERNEL=5.14.0-1 PCMK_KPATCH_NODE=n1 PCMK_KPATCH_PATCH=kpatch_1_2")]
     public void the_gate_command_gets_the_node_and_patch_and_can_refuse_a_run(
         string script, string? says)

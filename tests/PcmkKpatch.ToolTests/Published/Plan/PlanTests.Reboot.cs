@@ -37,12 +37,7 @@ internal sealed partial class PlanTests
     // The files of the new kernel are missing.
     private void HaveRefusedReboot()
     {
-        _box.Tool("grubby", """
-            case $1 in
-                --default-kernel) echo /boot/vmlinuz-5.14.0-2 ;;
-                *) printf 'index=0\nkernel="/boot/vmlinuz-5.14.0-2"\ninitrd="/boot/missing.img"\nid="new"\n' ;;
-            esac
-            """);
+        _box.HaveGrub("menuentry new { linux /vmlinuz-5.14.0-2; initrd /missing.img; }");
         Want(Parameters + "reboot=yes\n");
     }
 }

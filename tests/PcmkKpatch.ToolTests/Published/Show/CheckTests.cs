@@ -164,11 +164,17 @@ internal sealed partial class CheckTests : IDisposable
         ("corosync-cmapctl", "exit 1", "warning corosync.unknown"),
         ("corosync-quorumtool", "exit 1", "error survivable.unknown"),
         ("kpatch", "exit 1", "warning kpatch.unknown"),
-        ("grubby", "exit 1", "warning kernel.next-unknown"),
         ("systemctl", "exit 1", "warning kpatch.service-unknown"),
         ("systemctl", "exit 1", "warning updater.unknown"),
         ("dnf", "echo 'Error: Cache-only enabled but no cache' >&2; exit 1", "warning kernel.patches-unknown"),
         ("stonith_admin", "exit 1", "error fencing.unknown"));
+
+    [Test]
+    public void check_reports_a_menu_of_grub_that_starts_no_kernel()
+    {
+        _box.HaveGrub("menuentry firmware { fwsetup; }");
+        Assert.That(Found(), Is.SupersetOf(["warning kernel.next-unknown", "warning reboot.new-kernel"]));
+    }
 
     [Test]
     public void check_reports_that_the_cib_is_not_written_to_the_disk_any_more()
