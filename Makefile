@@ -120,7 +120,7 @@ install: $(PRODUCT) out/ocf_pcmk_kpatch.7 ## install into DESTDIR (default: this
 	install -m 644 out/ocf_pcmk_kpatch.7 $(DESTDIR)$(mandir)/man7/
 	@# An older version had other pages.
 	rm -rf $(DESTDIR)$(sharedir)/docs/*
-	install -m 644 docs/*.* $(DESTDIR)$(sharedir)/docs/
+	install -m 644 docs/*.* CHANGELOG.md $(DESTDIR)$(sharedir)/docs/
 	install -m 644 LICENSE rpm/licenses.md $(BINARIES)/$(NOTICES) $(DESTDIR)$(licensedir)/
 	@# Older versions installed these. They go last, because an old agent that has just started may still load the library.
 	rm -rf $(DESTDIR)$(libexecdir)/pcmk-kpatch/libMonoPosixHelper.so \

@@ -16,19 +16,19 @@ internal static class Notifier
     public static NotifyFailure? Send(IHost host, Notice notice) =>
         ReadProgram(host, notice.Run) is { } program ? Start(program, notice) : null;
 
-    /// <summary>The same with a given program.</summary>
-    public static NotifyFailure? Start(string program, Notice notice)
+    /// <summary>The same with a given program. If it waits for its end, an exit code other than 0 fails.</summary>
+    public static NotifyFailure? Start(string program, Notice notice, bool waits = false)
     {
         if ((RootOnly.Problem(program) ?? AdminProgram.FindProblemInScript(program, isForShell: true)) is { } problem)
             return new NotifyFailure($"{program} not run: {problem}", MayPass: false);
         try
         {
-            SystemdRun.StartNotifier(program, EnvironmentFor(notice));
+            SystemdRun.StartNotifier(program, EnvironmentFor(notice), waits);
             return null;
         }
         catch (ToolFailedException e)
         {
-            return new NotifyFailure($"{program} not run: {e.Reason}", MayPass: true);
+            return new NotifyFailure($"{program} {(waits ? "has failed" : "not run")}: {e.Reason}", MayPass: true);
         }
     }
 

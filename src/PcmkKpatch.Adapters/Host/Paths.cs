@@ -125,6 +125,9 @@ internal static class Paths
     /// <summary>Its time says up to when pcmk-kpatch-wake.service has seen the versions of the CIB.</summary>
     public const string Woken = Runtime + "/woken";
 
+    /// <summary>What the last "check --deep" has found so far.</summary>
+    public const string Proofs = Runtime + "/proofs";
+
     /// <summary>What the last self-check was started for. Its time says when the next one is due.</summary>
     public const string SelfChecked = Runtime + "/self-checked";
 

@@ -134,12 +134,12 @@ internal static class SystemdRun
     /// Starts the administrator's notify program, in the environment of our tools and with these variables.
     /// </summary>
     /// <exception cref="ToolFailedException">It cannot be executed, or systemd did not start it.</exception>
-    public static void StartNotifier(string program, IReadOnlyDictionary<string, string> environment)
+    public static void StartNotifier(string program, IReadOnlyDictionary<string, string> environment, bool waits)
     {
         // systemd-run only checks that it can execute nice.
         if (Syscall.access(program, AccessModes.X_OK) != 0)
             throw Posix.Failed(program);
-        Start(
+        string[] unit =
         [
             $"--unit={NotifierUnit}{Guid.NewGuid().ToString("N")[..8]}.service",
             "--description=A notice of a live patch run",
@@ -149,7 +149,23 @@ internal static class SystemdRun
             // A file that was moved from /root keeps its SELinux label. systemd must not execute it, but nice may. env
             // would take a path with "=" for a variable.
             "nice", "-n", "0", program,
-        ], s_notifierDeadline);
+        ];
+        if (waits)
+            RunToEnd(unit);
+        else
+            Start(unit, s_notifierDeadline);
+    }
+
+    /// <summary>Runs a unit that ends within a minute.</summary>
+    /// <exception cref="ToolFailedException">It was not started, or has failed.</exception>
+    public static void RunToEnd(IReadOnlyList<string> unit)
+    {
+        var answer = Tool.TryRun("systemd-run", ["--quiet", "--collect", "--wait", .. unit], TimeSpan.FromMinutes(1));
+        if (answer.ExitCode != 0)
+        {
+            throw new ToolFailedException(
+                "systemd-run", null, answer.LastLine.KeepAfter($"exit code {answer.ExitCode}", "systemd-run"));
+        }
     }
 
     /// <summary>Starts a check of this node in the background. It publishes what it finds.</summary>

@@ -41,6 +41,23 @@ internal static class Dnf
     /// <summary>Downloads the metadata, as dnf-makecache.timer does.</summary>
     public static void FillCache() => Run(["makecache"], s_fillDeadline);
 
+    /// <summary>What "dnf upgrade" would install if you typed it.</summary>
+    public static IReadOnlyList<InstalledPackage> ListUpgrade(TimeSpan deadline)
+    {
+        string[] arguments = ["upgrade", "--assumeno", "--verbose", "--color=never", "--setopt=tsflags=test"];
+        var answer = Tool.TryRun("dnf", arguments, deadline);
+        if (answer.ExitCode != 0 && !answer.Says("Operation aborted"))
+            throw new ToolFailedException("dnf upgrade", answer.ExitCode, FindReason(answer));
+        // Its table breaks long lines. These are like "---> Package bash.x86_64 5.1.8-9.el9 will be an upgrade".
+        return
+        [
+            .. from words in answer.Output.Split('\n').Select(line => line.Split(' '))
+               where words is ["--->", "Package", _, _, "will", "be", .., "installed" or "upgrade" or "downgrade"]
+               let dot = words[2].LastIndexOf('.')
+               select new InstalledPackage(words[2][..dot], words[3], words[2][(dot + 1)..]),
+        ];
+    }
+
     /// <summary>Unless its settings say so, dnf-automatic.timer only downloads updates.</summary>
     public static bool InstallsAutomatically()
     {

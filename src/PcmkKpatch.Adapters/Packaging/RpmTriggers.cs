@@ -23,6 +23,14 @@ internal static class RpmTriggers
             : Triggers.Ineffective;
     }
 
+    /// <summary>Has rpm read the code of the triggers, without calling one.</summary>
+    /// <exception cref="ToolFailedException">Its Lua lacks something that they need.</exception>
+    public static void RequireLua()
+    {
+        var code = Path.Combine(AppContext.BaseDirectory, "triggers.lua");
+        Tool.Run("rpm", ["--eval", $"%{{lua: assert(dofile([[{code}]]).intercept and posix.setenv and io.popen)}}"]);
+    }
+
     // Null if the package is not installed.
     private static string? Query(string package, string format)
     {

@@ -192,6 +192,10 @@ public sealed record Event(string Id, string Name, NoticeLevel Level, bool Lasts
     public static readonly Event PatchExpedited = new(
         "5b9d2e7fa1c84063b7e4c0d18a6f3295", "patch-expedited", NoticeLevel.Notice);
 
+    /// <summary>"check --deep" tries whether notices arrive.</summary>
+    public static readonly Event NoticeTried = new(
+        "c41f7a9d2e6b4803a5d8f0b37e19c652", "notice-tried", NoticeLevel.Notice);
+
     /// <summary>An administrator resumed the rollout.</summary>
     public static readonly Event RolloutResumed = new(
         "9cf5704a82764d4991abb9b2b37c58b0", "rollout-resumed", NoticeLevel.Notice);

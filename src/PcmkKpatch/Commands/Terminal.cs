@@ -53,6 +53,8 @@ internal static class Terminal
 [JsonSerializable(typeof(RolloutReport))]
 [JsonSerializable(typeof(UpdateReport))]
 [JsonSerializable(typeof(CveReport))]
+[JsonSerializable(typeof(ProofReport))]
+[JsonSerializable(typeof(List<Proof>))]
 internal sealed partial class CommandJson : JsonSerializerContext;
 
 /// <summary>The values of the parameter "drain".</summary>

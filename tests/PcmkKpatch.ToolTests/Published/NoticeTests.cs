@@ -96,7 +96,7 @@ internal sealed class NoticeTests : IDisposable
                         "--setenv=PCMK_KPATCH_BY=anna",
                         "--setenv=PCMK_KPATCH_WHY=the rollout may continue; it was halted since "
                             + "2026-01-31T22:15:00Z: no room?[2J",
-                        "--setenv=LC_ALL=C",
+                        "--setenv=LC_ALL=C.UTF-8",
                     ]));
         Assert.That(
             started,

@@ -12,24 +12,29 @@ internal sealed class CheckCommand(NodePorts ports, PacemakerForecast snapshot, 
     public static Subcommand Define(Services services)
     {
         var all = Subcommand.Flag("--all", "Also show the notes that need no action, and when each node was checked");
+        var deep = Subcommand.Flag("--deep", "Instead, try on this node what a run needs: dnf, GRUB, SELinux, units");
         var json = Subcommand.Json();
         var explain = Subcommand.Text("--explain", "ID", "Only say what that id means; without an id, list all");
         explain.Arity = ArgumentArity.ZeroOrOne;
-        int Run(ParseResult parsed) => parsed.GetResult(explain) is null
-            ? Execute(services, parsed.GetValue(json) ? null : new CheckText(parsed.GetValue(all)))
-            : IssueEntry.Print(parsed.GetValue(explain));
+        int Run(ParseResult parsed) => (parsed.GetResult(explain), parsed.GetValue(deep)) switch
+        {
+            (not null, _) => IssueEntry.Print(parsed.GetValue(explain)),
+            (_, true) => DeepCheck.Show(services, parsed.GetValue(json)),
+            _ => Execute(services, parsed.GetValue(json) ? null : new CheckText(parsed.GetValue(all))),
+        };
         var command = new Subcommand(
             CommandGroup.Everyday, "check", "whether the cluster is set up correctly for a rollout",
-            [all, json, explain], Run)
+            [all, deep, json, explain], Run)
         {
             Description = "Checks the agent, the cluster and all nodes, and shows the command that fixes each problem. "
                 + "The other nodes check themselves every hour. If their agent has just been started, it shows "
                 + "what it knows, and waits up to 30 seconds for them. Exit code 2 means that there are errors; with "
-                + "warnings only it is 0.",
+                + "warnings only it is 0. With --deep, it takes up to five minutes, downloads the live patch and sends "
+                + "a test notice. It moves, loads and installs nothing, and needs no resource.",
             Example = "pcmk-kpatch check",
             OptionForAll = explain,
         };
-        return command.Alone(explain, all, json);
+        return command.Alone(explain, all, json).Alone(deep, all, explain);
     }
 
     // Without a text, it prints JSON.

@@ -11,11 +11,15 @@ internal static class SelfCheckCommand
     {
         var boot = Subcommand.Flag("--boot", "Only set the patches aside that this boot must not load");
         var watch = Subcommand.Flag("--watch", "Only watch the services, until a day after the last change");
+        var deep = Subcommand.Flag("--deep", "Only do the work of check --deep");
         return new(
-            CommandGroup.Internal, "self-check", "publish what this node finds in itself", [boot, watch],
-            parsed => parsed.GetValue(watch)
-                ? LateFailures.Watch(services)
-                : services.Preview((ports, _) => parsed.GetValue(boot) ? CheckBoot(ports) : Execute(ports)))
+            CommandGroup.Internal, "self-check", "publish what this node finds in itself", [boot, watch, deep],
+            parsed => parsed switch
+            {
+                _ when parsed.GetValue(watch) => LateFailures.Watch(services),
+                _ when parsed.GetValue(deep) => services.Preview((ports, _) => DeepCheck.Prove(ports)),
+                _ => services.Preview((ports, _) => parsed.GetValue(boot) ? CheckBoot(ports) : Execute(ports)),
+            })
         {
             Description = "Checks this node and publishes the result for pcmk-kpatch check. The agent runs it every "
                 + "hour, and after a change of the packages.",

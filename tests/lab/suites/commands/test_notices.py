@@ -60,7 +60,7 @@ def test_the_events_of_a_rollout_reach_the_journal_and_the_notify_program(rollou
                                    f"PCMK_KPATCH_RUN={found[0]['PCMK_KPATCH_RUN']}"]).stdout
         assert f"Subject: node{index} is patched and back in service" in explained
         environment = dict(line.split("=", 1) for line in lab.on(index, ["cat", f"{LOG}-env"]).stdout.splitlines() if "=" in line)
-        assert environment["PCMK_KPATCH_NODE"] == f"node{index}" and environment["LC_ALL"] == "C"
+        assert environment["PCMK_KPATCH_NODE"] == f"node{index}" and environment["LC_ALL"] == "C.UTF-8"
         assert not [name for name in environment if name.startswith(("OCF_", "PCMK_")) and not name.startswith("PCMK_KPATCH_")]
         assert lab.on(index, ["cat", f"{LOG}-input"]).stdout.strip() == "/dev/null"
 

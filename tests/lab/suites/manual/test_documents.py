@@ -30,6 +30,7 @@ ELSEWHERE = {
     "pcmk-kpatch expedite --now": ("test_schedule.py", "pcmk-kpatch expedite --now"),
     "pcmk-kpatch update openssl 'samba*'": ("test_memory.py", 'ask("--cve"'),
     "pcmk-kpatch quarantine --clear openssl openssl-libs": ("test_memory.py", '["left_open"].rpartition'),
+    "pcmk-kpatch check --deep": ("test_deep_check.py", '"check", "--deep"'),
     "pcmk-kpatch update --catch-up": ("test_memory.py", "--catch-up"),
     "pcmk-kpatch report --cve CVE-2024-1086": ("test_memory.py", '["pcmk-kpatch", "report", "--cve"'),
     "pcmk-kpatch update --yes --wait --json": ("test_undo.py", 'ask("--yes", "--wait"'),
