@@ -39,11 +39,14 @@ int uname(struct utsname *name)
 PYTHON = "usr/lib/python3/dist-packages"
 VERSIONLOCK = (f"{PYTHON}/dnf-plugins/versionlock.py", f"{PYTHON}/dnfpluginscore/__init__.py")
 
+# The nodes were made from an image. The entry of their first kernel has its id, and comes before all later ones.
+IMAGE_ID = "9" * 32
+
 BOOT_LOADER = """set -e
-ln -s /usr/lib/lab-rhel/{grubby,grub2-editenv,grub2-probe} /usr/sbin/
+ln -s /usr/lib/lab-rhel/{grubby,grub2-editenv,grub2-probe,selinuxenabled} /usr/sbin/
 mkdir -p /boot/grub2 /boot/loader/entries
 touch /boot/grub2/grubenv
-echo blscfg >/boot/grub2/grub.cfg
+cp /usr/lib/lab-rhel/grub.cfg /boot/grub2/
 printf '%s\\n' GRUB_DEFAULT=saved GRUB_ENABLE_BLSCFG=true >/etc/default/grub
 rescue=0-rescue-$(cat /etc/machine-id)
 echo rescue | tee /boot/vmlinuz-$rescue >/boot/initramfs-$rescue.img

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from packages import build, build_base, build_empty_patch, build_kernel, build_patch, family_of
 from repositories import SignedFolder
-from rhel import give_boot_loader, give_versionlock, set_up_dnf
+from rhel import IMAGE_ID, give_boot_loader, give_versionlock, set_up_dnf
 
 DOWNLOADS = "/var/cache/pcmk-kpatch-update"
 MINOR_RELEASES = {"362": "el9_3", "427": "el9_4", "503": "el9_5"}
@@ -64,7 +64,8 @@ class Updates:
             give_versionlock(self.lab.disk(index))
             give_boot_loader(self.lab, index)
             self.repository.subscribe(self.lab, index)
-            self.lab.on(index, ["rpm", "--install", "--nopre", "--nopost", "--nodeps", *(f"/srv/updates/{file.name}" for file in base)], timeout=300)
+            files = [f"/srv/updates/{file.name}" for file in base]
+            self.lab.on(index, ["env", f"IMAGE_ID={IMAGE_ID}", "rpm", "--install", "--nopre", "--nopost", "--nodeps", *files], timeout=300)
             self.lab.on(index, "mkdir /etc/lab-scriptlets && systemctl enable --now lab-boot.service")
 
     def install_patch(self):

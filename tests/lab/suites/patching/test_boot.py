@@ -10,6 +10,7 @@ from updates import SignedRepository, Updates, release_of
 NEW = "427.13.1"
 UNITS = "/etc/systemd/system"
 REFUSALS = ("reboot.loader", "reboot.mount", "reboot.managed", "reboot.cluster-blocked", "reboot.cluster-disabled",
+            "reboot.changed", "reboot.new-kernel", "reboot.no-way-back", "reboot.twice",
             "reboot.kernel-incomplete", "reboot.unknown", "drain.volume-held", "drain.volume-unknown")
 
 # As in Azure's guide, but shorter.
@@ -60,7 +61,10 @@ def test_a_healthy_node_may_reboot(rollout):
 
 
 @pytest.mark.parametrize("change, undo, refusal", [
-    (": >/boot/grub2/grub.cfg", "echo blscfg >/boot/grub2/grub.cfg", "reboot.loader"),
+    (": >/boot/grub2/grub.cfg", "cp /usr/lib/lab-rhel/grub.cfg /boot/grub2", "reboot.loader"),
+    ("sed -i s/quiet/nocluster/ /boot/grub2/grub.cfg", "cp /usr/lib/lab-rhel/grub.cfg /boot/grub2", "reboot.changed"),
+    ("rm /usr/sbin/grub2-probe; printf '#!/bin/sh\\necho lvm' | install /dev/stdin /usr/sbin/grub2-probe",
+     "ln -sf /usr/lib/lab-rhel/grub2-probe /usr/sbin", "reboot.no-way-back"),
     ("echo '/dev/sdz1 /mnt xfs defaults' >/etc/fstab", ": >/etc/fstab", "reboot.mount"),
     ("echo 'tmpfs /srv/data tmpfs nofail' >/etc/fstab", ": >/etc/fstab", "reboot.managed"),
     (WEB_SERVER, "systemctl disable shop.socket", "reboot.managed"),
@@ -71,7 +75,7 @@ def test_a_healthy_node_may_reboot(rollout):
      "systemctl disable --runtime pacemaker && systemctl enable pacemaker", "reboot.cluster-disabled"),
     ("systemd-run --unit=holder unshare --mount sleep 600", "systemctl stop holder", "drain.volume-held"),
     ("systemd-run --unit=confined -p PrivateTmp=yes -p ProtectSystem=strict sleep 600", "systemctl stop confined", None),
-], ids=["grub", "device", "fstab", "socket", "target", "masked", "corosync", "runtime", "namespace", "confined"])
+], ids=["grub", "argument", "lvm", "device", "fstab", "socket", "target", "masked", "corosync", "runtime", "namespace", "confined"])
 def test_plan_names_what_is_in_the_way(rollout, change, undo, refusal):
     rollout.lab.on(1, change)
     try:
