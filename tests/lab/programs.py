@@ -7,7 +7,7 @@ import re
 import subprocess
 from dataclasses import dataclass, field, replace
 
-from nodelab.inside import CHECKOUT, MARK
+from nodelab.inside import CHECKOUT, MARK, TOOLS
 from nodelab.places import state_folder
 
 # The tools' tests run commands like `hold --all`. With a network and a /dev/shm of their own, they cannot reach a cluster
@@ -82,6 +82,15 @@ def tools_of(release: str) -> tuple:
     return ("tests/with-pacemaker", release, *tool("&".join(["TestCategory!=Tool", "TestCategory!=Browser", "TestCategory!=Server", *others])))
 
 
+def with_versionlock(command: tuple) -> tuple:
+    """Debian 11 has no plugins for dnf, so this one comes from the tree of tools."""
+    copy = 'env --chdir="$0/$1" cp --parents -r dnf-plugins/versionlock.py dnfpluginscore "/$1"; shift; exec "$@"'
+    return ("sh", "-ec", copy, str(TOOLS.path()), "usr/lib/python3/dist-packages", *command)
+
+
+OF_DNF = "|".join(f"FullyQualifiedName~{name}Tests." for name in (
+    "ChosenUpdate", "DnfUpdate", "DnfPlugin", "KernelUpdate", "Transaction", "Undo", ".Dnf", "PackageTrouble", ".Packages", "Advisories"))
+
 # The same as in `make unit`.
 SOME_WORLDS = {"PCMK_KPATCH_WORLDS": "60", "PCMK_KPATCH_EVERY": "480", "DOTNET_TC_CallCountingDelayMs": "0"}
 
@@ -94,6 +103,7 @@ PROGRAMS = (
     Program("more-faults", unit("TestCategory=Long"), environment={"PCMK_KPATCH_EVERY": "24"}),
     Program("packages", ("tests/package/run",)),
     Program("slow-tools", tool("TestCategory!=Browser&TestCategory=Long&TestCategory!=Gate")),
+    Program("old-dnf", with_versionlock(tool(OF_DNF)), tree="old-dnf"),
     Program("browser", tool("TestCategory=Browser"), tree="browser"),
     Program("postgresql", tool("FullyQualifiedName~PostgresqlServerTests"), tree="postgresql"),
     Program("mariadb-redis", tool("FullyQualifiedName~MariadbAndRedisServerTests"), tree="databases"),

@@ -55,6 +55,9 @@ TREES = {
     "postgresql": (Tree("postgresql-bookworm", "bookworm", ("postgresql",), parent=node_tree("bookworm")), "about 200 MB to download, 1.5 GB on disk"),
     "databases": (Tree("databases-bookworm", "bookworm", ("mariadb-server", "redis-server"), parent=node_tree("bookworm")),
                   "about 200 MB to download, 1.5 GB on disk"),
+    # dnf 4.5.2 and libdnf 0.55, nearly as in RHEL 8.4.
+    "old-dnf": (Tree("old-dnf", "bullseye", ("createrepo-c", "gpg", "gpgconf", "gpg-agent", "git"), parent=node_tree("bullseye")),
+                "about 200 MB to download, 1.5 GB on disk"),
     # A browser, to show and print reports.
     "browser": (Tree("browser", "bookworm", ("chromium", "poppler-utils"), parent=TOOLS), "440 MB to download, 4 GB on disk"),
 }
