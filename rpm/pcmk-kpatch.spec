@@ -194,6 +194,7 @@ fi
 %{_unitdir}/pcmk-kpatch-metrics.timer
 %{_unitdir}/pcmk-kpatch-monthly.service
 %{_unitdir}/pcmk-kpatch-monthly.timer
+%{_unitdir}/pcmk-kpatch-prove.service
 %{_unitdir}/pcmk-kpatch-check.service
 %{_unitdir}/pcmk-kpatch-check.timer
 %{_unitdir}/pcmk-kpatch-wake.path

@@ -73,7 +73,7 @@ def build_product(scratch: Path, **macros) -> Path:
     version = run([PROGRAMS / "pcmk-kpatch", "--version"]).stdout.strip()
     name = f"pcmk-kpatch-{version}"
     run(["tar", "-C", CHECKOUT, "-cf", top / f"SOURCES/{name}.tar.gz", f"--transform=s:^:{name}/:",
-         "Makefile", "Directory.Build.props", "LICENSE", "docs", "rpm"])
+         "Makefile", "Directory.Build.props", "LICENSE", "CHANGELOG.md", "docs", "rpm"])
     run(["tar", "-C", PROGRAMS, "-cf", top / f"SOURCES/{name}-prebuilt-x86_64.tar.gz", "--exclude=./native", "--transform=s:^[.]:out:", "."])
     # rpm/build explains the last one.
     settings = {"product_version": version, "_with_prebuilt": 1, "_binary_payload": "w0.gzdio",
