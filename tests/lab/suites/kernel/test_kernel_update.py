@@ -2,66 +2,30 @@
 dracut and GRUB."""
 
 import json
-import os
 import re
-from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 from urllib.parse import unquote
 
 import pytest
 
-from kernlab import KernLab, rpms
 from kernlab.modules import ensure_modules
-from kernlab.trees import kernel_tree, older_kernel_tree
-from nodelab import held
 from rollout import Observer
-from rollout_kernel import RebootRollout
+from rollout_rpms import RELEASE, build_packages, with_old_kernel
 
 pytestmark = pytest.mark.qualify
-
-RELEASE = "trixie"
 
 # Each node has a service that prefers it, so both nodes must take one back.
 SERVICES = {1: "db", 2: "mail"}
 
-# The machine was booted with the lab's own initramfs. From now on, /boot has only what kernel-install puts there.
-INSTALL_RUNNING_KERNEL = """
-set -e
-rm /boot/vmlinuz-* /boot/initrd.img-*
-systemctl enable --now kernlab-repository.service
-rpm --import /srv/updates/key
-rpm --install /srv/installed/*.rpm
-"""
-
 
 @pytest.fixture(scope="module")
 def packages(tmp_path_factory):
-    """A folder with the packages that the machines have at first, and with their repository."""
-    folder = tmp_path_factory.mktemp("packages")
-    rpms.build_userland(folder / "installed")
-    rpms.build_kernel(older_kernel_tree(RELEASE), folder / "installed")
-    rpms.build_patch(ensure_modules(RELEASE, older=True), folder / "installed")
-    rpms.build_kernel(kernel_tree(RELEASE), folder / "updates")
-    rpms.build_patch(ensure_modules(RELEASE), folder / "updates")
-    rpms.make_repository(folder / "updates")
-    return folder
+    return build_packages(tmp_path_factory.mktemp("packages"))
 
 
 @pytest.fixture(scope="module")
 def rollout(packages):
-    """Both nodes run the old kernel with its live patch, and the agent is started."""
-    with held(KernLab("kupdate" + os.environ.get("PCMK_KPATCH_KERNLAB_SUFFIX", ""))) as lab:
-        lab.up(nodes=2, release=RELEASE, rpms=True, product=os.environ["PCMK_KPATCH_PRODUCT"], resources=False)
-        rollout = RebootRollout(lab)
-
-        def install(index: int) -> None:
-            lab.put(index, packages, "/srv")
-            lab.on(index, INSTALL_RUNNING_KERNEL, timeout=600)
-
-        with ThreadPoolExecutor() as pool:
-            list(pool.map(install, rollout.nodes))
-        rollout.define_at_once(monitor="20s", soak="5s", probation="0", retry_delay="1s")
-        rollout.note_beginning()
+    with with_old_kernel("kupdate", packages) as rollout:
         yield rollout
 
 
