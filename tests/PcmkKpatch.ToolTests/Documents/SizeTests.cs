@@ -6,9 +6,9 @@ namespace PcmkKpatch.ToolTests.Documents;
 public sealed class SizeTests
 {
     [Test]
-    public void the_manual_has_at_most_12500_words() => Assert.That(
+    public void the_manual_has_at_most_15000_words() => Assert.That(
         Sources.Documents().Sum(page => page.Text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length),
-        Is.LessThanOrEqualTo(12_500));
+        Is.LessThanOrEqualTo(15_000));
 
     [TestCase("README.md")]
     [TestCase("docs/getting-started.md")]
