@@ -175,8 +175,7 @@ internal sealed partial class GrubScript(
             case "default" when !IsOff("boot_counter"):
                 SetDefault(value, isOfNext: _conditions.Count == 1 && Depends(GrubVariables.Next));
                 break;
-            // Debian and Ubuntu may wait after a boot that has failed.
-            case "timeout" when value == "-1" && !Depends("recordfail"):
+            case "timeout" when value == "-1" && !_conditions.Any(IsAfterFailedBoot):
                 _menu.WaitsForChoice = true;
                 break;
             case "superusers" when !IsOff("GRUB2_PASSWORD"):
@@ -188,6 +187,11 @@ internal sealed partial class GrubScript(
                 break;
         }
     }
+
+    // Debian and Ubuntu may wait then. GRUB_TIMEOUT is in the other branch.
+    private static bool IsAfterFailedBoot(string condition) =>
+        condition.Contains("recordfail", StringComparison.Ordinal)
+        && !condition.StartsWith(Else, StringComparison.Ordinal);
 
     private void SetDefault(string value, bool isOfNext)
     {
