@@ -1,4 +1,3 @@
-using PcmkKpatch.Commands;
 using PcmkKpatch.ToolTests.Support;
 using static PcmkKpatch.ToolTests.Support.RhelBoot;
 
