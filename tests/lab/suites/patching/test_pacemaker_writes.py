@@ -220,6 +220,8 @@ def test_the_bans_of_a_node_that_loses_its_power_are_lifted(changes):
     assert not is_banned(lab) and difference(changes, without="node2")[0] == []
     lab.wait_until("node2 has booted", lambda: lab.on(2, "systemctl enable --now corosync pacemaker", timeout=120).ok)
     lab.wait_until("its run has ended", lambda: changes.rollout.phase(2) in ("none", "acquire") and lab.idle(), 300)
+    # Its trial has failed, and node2 can take the services again.
+    assert changes.wait_parked() == 1
 
 
 def test_release_lifts_the_bans_that_status_and_check_name(changes):
