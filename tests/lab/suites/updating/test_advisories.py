@@ -54,14 +54,15 @@ def test_the_answer_follows_the_advisories_and_the_patches(rollout, repository, 
     repository.advise([first, second])
     check_again(rollout)
     wait_for_answer(rollout, "reboot")
-    assert "TEST-2 is critical" in say(rollout, "status")
+    assert "Reboot needed on all nodes (1 open CVE)" in say(rollout, "status") and "TEST-2 is critical" in say(rollout, "plan")
     assert "kernel.cves-open" in say(rollout, "check")
 
     repository.advise([first], *build_kernel(tmp_path, NEXT_MINOR), build_empty_patch(tmp_path, NEXT_MINOR))
     check_again(rollout)
     check_again(rollout)
     wait_for_answer(rollout, "unknown")
-    for text in (say(rollout, "status"), say(rollout, "check"), *notices(rollout, "patches-ended")):
+    assert "Reboot may be needed on all nodes" in say(rollout, "status")
+    for text in (say(rollout, "plan"), say(rollout, "check"), *notices(rollout, "patches-ended")):
         assert f"{KERNEL} have probably ended" in text and "pcmk-kpatch update" in text, text
     assert len(notices(rollout, "patches-ended")) == 1
     assert f'pcmk_kpatch_node_patches_ended{{node="node1",newest="{NEXT_MINOR}"}} 1' in say(rollout, "metrics")

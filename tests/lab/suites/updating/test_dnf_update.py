@@ -100,13 +100,14 @@ def test_dnf_update_on_all_nodes_at_once_patches_the_cluster(rollout, repository
     lab.wait_until("all resources are active as before", lambda: rollout.active() == before)
 
 
-def test_a_node_that_the_resource_avoids_loads_its_patch_at_once(rollout, repository):
+def test_a_node_that_the_resource_avoids_loads_no_patch(rollout, repository):
     lab = rollout.lab
     lab.on(1, f"pcs constraint location kpatch-clone avoids node2 node{REMOTE}")
     lab.wait_until("the agent is stopped there", lambda: lab.idle() and rollout.agents(busy=True) == 1)
     rollout.module = repository.offer(4, loads=1)
-    assert dnf(rollout, "update", nodes=[2, REMOTE]) == [[], []]
-    assert rollout.patched(2) and rollout.patched(REMOTE)
+    (member,), (remote,) = dnf(rollout, "update", nodes=[2, REMOTE])
+    assert "kept off this node" in member and "remote node" in remote
+    assert not rollout.patched(2) and not rollout.patched(REMOTE)
 
 
 def test_a_node_whose_cluster_is_stopped_leaves_the_patch_to_the_rollout(rollout, repository):

@@ -12,6 +12,7 @@ from updates import DOWNLOADS, SignedRepository, Updates, release_of
 PATCHED, NEWEST = "362.13.1", "362.18.1"
 # The new version of one package needs the kernel that is not chosen.
 NEEDS = f"kernel-uname-r = {release_of(NEWEST)}"
+OUTPUT = "/var/lib/pcmk-kpatch/output"
 LIBEXEC = "/usr/libexec/pcmk-kpatch"
 # As an upgrade of our own package: new files, while the worker runs.
 REPLACE_US = f"cp {LIBEXEC}/pcmk-kpatch {LIBEXEC}/new; mv {LIBEXEC}/new {LIBEXEC}/pcmk-kpatch; systemctl daemon-reexec; systemctl restart pcmk-kpatch-run"
@@ -68,7 +69,8 @@ def test_no_node_is_drained_if_the_repository_has_changed_between_two_nodes(upda
 
     shown = " ".join(result.stdout.split())
     assert result.exit_code == 2 and "node2 would install lib 2-1" in shown and "(update.differs)" in shown
-    assert configuration(updates.lab) == before and updates.versions("app") == ["1"] * 3
+    [logged] = re.findall(r".*pcmk-kpatch-update-log.* withdrawn=\S.*\n", after := configuration(updates.lab))
+    assert after.replace(logged, "") == before and updates.versions("app") == ["1"] * 3
     updates.lab.wait_until("the downloads are deleted", lambda: not any(
         updates.lab.on(index, "test -e /var/cache/pcmk-kpatch-update", check=False).ok for index in updates.rollout.nodes))
 
@@ -108,7 +110,8 @@ def test_each_node_gets_its_packages_its_kernel_and_its_patch_in_one_drain(updat
     assert [run["verdict"] for run in reported["runs"]] == ["patched"] * 3
     assert {"name": "app", "architecture": "x86_64", "from": "1-1", "to": "2-1"} in reported["runs"][1]["packages"]
     (skipped,) = [package for package in reported["runs"][1]["skipped"] if not package["name"].startswith("kernel")]
-    assert (skipped["name"], skipped["version"]) == ("driver", "2-1") and NEEDS in skipped["reason"]
+    assert (skipped["name"], skipped["version"]) == ("driver", "2-1") and skipped["reason"].endswith(f"node2:{OUTPUT}")
+    assert NEEDS in lab.on(2, ["cat", OUTPUT]).stdout
     assert updates.versions("driver") == ["1"] * 3
     assert [fetched_before_the_drain(lab, index, deleted) for index in rollout.nodes] == [[], downloads, ["app-2-1.x86_64.rpm"]]
 
