@@ -48,6 +48,8 @@ def due_by_status(rollout: Rollout) -> set:
 def walk(rollout: Rollout) -> None:
     lab, page = rollout.lab, Reader(rollout)
     before = rollout.active()
+    proofs = page.type("pcmk-kpatch check --deep", timeout=400)
+    assert re.search(r"^units +proven(.|\n)*^notice +proven(.|\n)*^denials ", proofs, re.M) and rollout.active() == before
     page.type("pcs resource create kpatch ocf:pcmk:kpatch clone")
     checked = page.type("pcmk-kpatch check")
     # The nodes have the kernel and the clock of their host.
@@ -56,6 +58,8 @@ def walk(rollout: Rollout) -> None:
     assert "no patch was loaded" in page.type("pcmk-kpatch rehearse --yes", timeout=900)
     assert rollout.in_standby() == [] and len(rollout.active()) == len(before) + 1
 
+    page.type("pcs resource update kpatch reboot_window='second Sat 22:00-04:00'")
+    lab.wait_until("the agent is started again", lambda: lab.idle() and rollout.agents() == len(rollout.nodes))
     rollout.install_patch()
     lab.wait_until("status says that a patch is due on all nodes", lambda: due_by_status(rollout) == {f"node{i}" for i in rollout.nodes}, 120)
     assert rollout.in_standby() == []
