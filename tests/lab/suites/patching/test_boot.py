@@ -1,5 +1,6 @@
 """With the real systemd: a node is only rebooted if it comes back, and only drained if its volumes become free."""
 
+import json
 
 import pytest
 
@@ -61,7 +62,7 @@ def test_a_healthy_node_may_reboot(rollout):
 
 
 @pytest.mark.parametrize("change, undo, refusal", [
-    (": >/boot/grub2/grub.cfg", "cp /usr/lib/lab-rhel/grub.cfg /boot/grub2", "reboot.loader"),
+    ("sed -i s/timeout=5/timeout=-1/ /boot/grub2/grub.cfg", "cp /usr/lib/lab-rhel/grub.cfg /boot/grub2", "reboot.loader"),
     ("sed -i s/quiet/nocluster/ /boot/grub2/grub.cfg", "cp /usr/lib/lab-rhel/grub.cfg /boot/grub2", "reboot.changed"),
     ("rm /usr/sbin/grub2-probe; printf '#!/bin/sh\\necho lvm' | install /dev/stdin /usr/sbin/grub2-probe",
      "ln -sf /usr/lib/lab-rhel/grub2-probe /usr/sbin", "reboot.no-way-back"),
@@ -82,6 +83,15 @@ def test_plan_names_what_is_in_the_way(rollout, change, undo, refusal):
         assert refusals(rollout) == ([refusal] if refusal else [])
     finally:
         rollout.lab.on(1, undo)
+
+
+def test_no_reboot_is_due_if_the_menu_is_empty_and_check_says_why(rollout):
+    rollout.lab.on(1, ": >/boot/grub2/grub.cfg")
+    try:
+        plan = json.loads(rollout.lab.on(1, ["pcmk-kpatch", "plan", "--json"], check=False, timeout=180).stdout)
+        assert plan["order"] == ["node2"] and "kernel.next-unknown" in rollout.check(1)[1]
+    finally:
+        rollout.lab.on(1, "cp /usr/lib/lab-rhel/grub.cfg /boot/grub2")
 
 
 def test_a_cluster_that_a_timer_starts_is_rebooted(rollout):
