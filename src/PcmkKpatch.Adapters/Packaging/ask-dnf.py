@@ -16,7 +16,7 @@ import dnf  # type: ignore[import]
 import dnf.cli.cli  # type: ignore[import]
 import hawkey  # type: ignore[import]
 import libdnf  # type: ignore[import]
-import rpm  # type: ignore[import]
+import rpm
 
 Json = Dict[str, Any]
 Key = Tuple[str, str, str]
@@ -362,7 +362,7 @@ class View:
 
     def test(self, _: Json) -> Json:
         """rpm's own test of the transaction that was resolved last. It changes nothing."""
-        if not self.base._ts.isTsFlagSet(rpm.RPMTRANS_FLAG_TEST):
+        if not self.base._ts.isTsFlagSet(rpm.RPMTRANS_FLAG_TEST):  # type: ignore[attr-defined]
             raise dnf.exceptions.Error("a plugin has changed tsflags, so the test would install the packages")
         if self.base.transaction:
             self.base.do_transaction()
