@@ -138,7 +138,7 @@ internal static class PageLook
             .Select(word => $"over the paper's edge: {word.Groups[5].Value}")
             .ToList();
         // The browser does not cut off what is too wide for the paper. It prints everything smaller.
-        var first = Regex.Match(boxes.Output, "yMin=\"([0-9.]+)\" xMax=\"[0-9.]+\" yMax=\"([0-9.]+)\">Kernel</word>");
+        var first = Regex.Match(boxes.Output, "yMin=\"([0-9.]+)\" xMax=\"[0-9.]+\" yMax=\"([0-9.]+)\">Patches</word>");
         var height = Number(first, 2) - Number(first, 1);
         if (height < 20)
             problems.Add($"printed smaller, to fit: the heading is {height:0.0} points high");

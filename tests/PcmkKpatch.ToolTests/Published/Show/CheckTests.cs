@@ -173,6 +173,7 @@ internal sealed partial class CheckTests : IDisposable
     public void check_reports_a_menu_of_grub_that_starts_no_kernel()
     {
         _box.HaveGrub("menuentry firmware { fwsetup; }");
+        _more = _box.Mounts;
         Assert.That(Found(), Is.SupersetOf(["warning kernel.next-unknown", "warning reboot.new-kernel"]));
     }
 
