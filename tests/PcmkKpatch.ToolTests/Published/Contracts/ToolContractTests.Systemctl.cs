@@ -262,7 +262,7 @@ internal sealed partial class ToolContractTests
     {
         Install("systemd-run", reply);
         if (isRunning)
-            Assert.That(SystemdRun.StartSelfCheck(), Is.False);
+            Assert.That(SystemdRun.StartSelfCheck(), Is.EqualTo(reply.ExitCode == 0));
         else
             AssertFails(() => _ = SystemdRun.StartSelfCheck(), reply);
     });
