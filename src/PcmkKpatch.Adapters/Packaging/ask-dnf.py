@@ -48,6 +48,9 @@ class Log(logging.Handler):
         logging.getLogger("dnf").addHandler(self)
 
     def emit(self, record: logging.LogRecord) -> None:
+        # That passes on the log of libdnf, which has no such plugin, and raises the errors that matter.
+        if (record.module, record.funcName) == ("logging", "write"):
+            return
         lines = record.getMessage().strip().splitlines() or [""]
         plugin = re.findall(r"dnf-plugins/([\w-]+)\.py", "".join(lines))
         self.errors.append("its plugin {} has crashed: {}".format(plugin[0], lines[-1]) if plugin else lines[-1])
